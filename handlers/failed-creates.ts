@@ -6,7 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../kube/client.ts";
 import { pagesOf } from "../kube/pages.ts";
 import { PATH } from "../kube/paths.ts";
-import type { CoreEvent, ObjectRef, ReplicaSet } from "../kube/types.ts";
+import type { CoreEvent, ObjectRef, ReplicaSet, StatefulSet } from "../kube/types.ts";
+import { adviceForRefusal } from "../model/advice/by-words.ts";
+import { asAdvised } from "../model/advice/kubectl.ts";
 import type { FailedCreate } from "../model/causes.ts";
 import type { GroupId } from "../model/facts.ts";
 import { ANNOTATION, LABEL, MAX_NAME_LENGTH } from "../model/names.ts";
@@ -37,7 +39,7 @@ const MAX = { page: 500, workloads: 50, ofNamespace: 5, others: 5000 } as const;
 interface Failing extends FailedCreate {
   readonly namespace: string;
   readonly ref: ObjectRef;
-  /** absent for a StatefulSet: its pods tell its group */
+  /** absent until the workload is read */
   readonly cluster?: string;
 }
 
@@ -61,7 +63,7 @@ export class FailedCreates {
   of({ namespace, cluster }: GroupId, workloads: () => readonly ObjectRef[]): FailedCreate | undefined {
     for (const one of this.#failing.values()) {
       if (one.namespace !== namespace) continue;
-      if (one.cluster === undefined ? workloads().some(({ uid }) => uid === one.ref.uid) : one.cluster === cluster) return one;
+      if (one.cluster === cluster || workloads().some(({ uid }) => uid === one.ref.uid)) return one;
     }
     return undefined;
   }
@@ -87,7 +89,8 @@ export class FailedCreates {
   async #check(): Promise<void> {
     const failing = new Map<string, Failing>();
     for (const [uid, one] of await this.#list()) {
-      const found = one.ref.kind === "StatefulSet" ? one : await this.#ofDeployment(uid, one).catch(() => undefined);
+      const reading = one.ref.kind === "StatefulSet" ? this.#ofStatefulSet(one) : this.#ofDeployment(uid, one);
+      const found = await reading.catch(() => undefined);
       // Keep the first words: those of a ReplicaSet name another pod at each try.
       if (found !== undefined) failing.set(uid, { ...found, message: this.#failing.get(uid)?.message ?? found.message });
     }
@@ -125,6 +128,19 @@ export class FailedCreates {
     return found;
   }
 
+  /** A StatefulSet has no condition that says whether it still fails, but it must lack a pod. */
+  async #ofStatefulSet(one: Failing): Promise<Failing | undefined> {
+    const { namespace, ref } = one;
+    const path = PATH.statefulSets(namespace, ref.name);
+    const { metadata, spec, status } = await this.#options.kube.get<StatefulSet>(path, { signal: this.#stopping.signal });
+    const { annotations, labels } = spec?.template.metadata ?? {};
+    const cluster = annotations?.[ANNOTATION.cluster] ?? labels?.[LABEL.cluster];
+    const lacksPod = (status?.replicas ?? 0) < (spec?.replicas ?? 1);
+    if (cluster === undefined || metadata?.uid !== ref.uid || !lacksPod) return undefined;
+    const help = adviceForRefusal(one.message, asAdvised("statefulset", { metadata, spec })).text;
+    return { ...one, cluster: short(cluster, MAX_NAME_LENGTH), help };
+  }
+
   /** Asks the ReplicaSet whether it belongs to a group and still fails. Its Event stays for an hour. */
   async #ofDeployment(uid: string, one: Failing): Promise<Failing | undefined> {
     const { namespace, ref } = one;
@@ -146,6 +162,8 @@ export class FailedCreates {
       cluster: short(cluster, MAX_NAME_LENGTH),
       ref: { ...ref, kind: "Deployment", name, uid: id },
       workload: `Deployment ${name}`,
+      // A ReplicaSet has the annotations of its Deployment.
+      help: adviceForRefusal(one.message, { ...asAdvised("deployment", { metadata, spec }), name }).text,
       since: Date.parse(failure.lastTransitionTime ?? "") || one.since,
       last: Date.now(),
     };

@@ -29,6 +29,8 @@ export interface UsersFact {
   readonly rules: UserRules;
   /** somebody has changed users since the server started, so they may differ from its configuration */
   readonly isChanged: boolean;
+  /** the user `default` needs no password */
+  readonly isOpen?: boolean;
   /** somebody has run ACL SAVE, so the ACL file is no longer only the manifest's */
   readonly isSaved: boolean;
   /** undefined: a pod of an earlier release, whose boot report has only `declaredUsers` */

@@ -23,6 +23,8 @@ export interface FailedCreate {
   readonly workload: string;
   /** the controller's words */
   readonly message: string;
+  /** absent: the workload is not read yet */
+  readonly help?: string;
   readonly since: number;
   /** when it was last known to fail */
   readonly last: number;

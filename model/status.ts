@@ -61,8 +61,18 @@ export interface GroupSummary extends GroupId {
   readonly writes?: Writes;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended;
+  /** absent: the group is calm, or its state does not pass by itself */
+  readonly passing?: Passing;
   /** the reasons of the Warnings that stand; absent: there are none */
   readonly warnings?: readonly string[];
+}
+
+/** A state that has lasted no longer than it does in an ordinary roll-out, scaling or failover. */
+export interface Passing {
+  /** words that can follow "wait for" */
+  readonly waitsFor: string;
+  /** the master, if it has only missed an answer */
+  readonly lateMaster?: string;
 }
 
 /** Everything about one group. */
@@ -201,6 +211,10 @@ export interface RedisStatus {
   readonly memory?: MemoryStatus;
   /** the product and its version, such as `valkey 8.1.4`; absent in the answer of older handlers */
   readonly version?: string;
+  /** the maxmemory with which it has started; 0: none; absent: not known */
+  readonly configuredMaxmemoryBytes?: number;
+  /** whether a client must log in, by the server's own list of users; absent: not read */
+  readonly hasPassword?: boolean;
   /** the setting `appendonly`; absent: not read yet */
   readonly appendOnly?: boolean;
   /** false: it has neither save points nor an append-only file; absent: it has */

@@ -93,7 +93,23 @@ export function asMoveRecord(value: unknown): MoveRecord | undefined {
   return isValid ? { times, tries, shortfall } : undefined;
 }
 
+/** Which pods do not work, and whether that will pass (handlers/policies/unrest.ts). */
+export interface Unrest {
+  /** describes which pods exist and which end */
+  readonly pods: string;
+  readonly changedAt: number;
+  /** by the UID of each pod that does not work */
+  readonly downSince: ReadonlyMap<string, number>;
+  /** the pods that have stood still for longer than in an ordinary change */
+  readonly broken: readonly string[];
+  /** the unfinished step of a change, in words that can follow "wait for" */
+  readonly step: string | undefined;
+  /** a pod has lately come or gone, and none is broken */
+  readonly isSettling: boolean;
+}
+
 export interface SpreadMemory {
+  readonly unrest?: Unrest;
   /** describes the pods and their roles */
   readonly pods: string;
   readonly podsSince: number;

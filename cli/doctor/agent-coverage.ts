@@ -3,6 +3,7 @@ import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selects, withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Node, Pod } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NODE_AGENT } from "../../model/names.ts";
 import { listed } from "../../model/short.ts";
 import type { Target } from "../target.ts";
@@ -40,6 +41,6 @@ export const agentCoverage: Check = ({ nodesWithoutAgent: nodes = [] }) =>
           "hint",
           "node-agent",
           `the node agent has no pod for ${listed(nodes)}. There, clients without timeouts can hang when the master's node dies`,
-          "if clients of a group run there, let the agent tolerate the taints of these nodes   (with Helm: nodeAgent.tolerations; docs/node-agent.md)",
+          ADVICE.letAgentTolerate(),
         ),
       ];

@@ -1,11 +1,13 @@
 /** This check of `redis-ha doctor` reports how far each archive reaches, and restores that run. Pure. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { REASON } from "../../model/reasons.ts";
 import { isRunning, keepsMasterless } from "../../model/restore.ts";
-import { shell } from "../../model/shell.ts";
 import { isBehind } from "../../model/status.ts";
 import { archiveText, restoreText } from "../status/archive-words.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
+import { awaitedBy, whileWaiting } from "./passing.ts";
 
 const OF_ARCHIVES: ReadonlySet<string> = new Set([
   REASON.ArchiveNoReplica,
@@ -14,19 +16,26 @@ const OF_ARCHIVES: ReadonlySet<string> = new Set([
   REASON.ArchiveWarning,
   REASON.ArchiveUnreachable,
 ]);
-const RUNBOOK = "see docs/runbooks.md under RedisHaArchiveBehind";
+const RUNBOOK = ADVICE.readArchiveRunbook();
 
 export const archives: Check = ({ groups }) =>
-  groups.flatMap(({ namespace, cluster, archive, restore, notices, seenAt }) => {
+  groups.flatMap((group) => {
+    const { namespace, cluster, archive, restore, notices, seenAt, intended } = group;
+    if (intended?.condition === "left" || intended?.condition === "stopped") return [];
     const name = `${namespace}/${cluster}`;
     const found: Finding[] = notices
       .filter(({ reason }) => OF_ARCHIVES.has(reason))
       .map(({ reason, message }) => finding("warning", "archive", `${name}: ${reason}: ${message}`, RUNBOOK));
+    // A new recorder does not know at once how far the archive reaches.
+    const awaited =
+      found.length === 0 && archive?.restorableUntil === undefined && archive?.error === undefined ? awaitedBy(group) : undefined;
     if (restore !== undefined && isRunning(restore))
-      found.push(finding("hint", "archive", `${name}: ${restoreText(restore, seenAt)}`, shell`redis-ha status ${name} --watch`));
+      found.push(finding("hint", "archive", `${name}: ${restoreText(restore, seenAt)}`, ADVICE.watchStatus(name)));
     if (archive !== undefined && !keepsMasterless(restore) && isBehind(archive, seenAt))
       found.push(
-        finding("warning", "archive", `${name}: new writes are not restorable: ${archiveText(archive, seenAt)}`, RUNBOOK),
+        ...whileWaiting(awaited, [
+          finding("warning", "archive", `${name}: new writes are not restorable: ${archiveText(archive, seenAt)}`, RUNBOOK),
+        ]),
       );
     return found;
   });

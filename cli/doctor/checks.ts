@@ -1,15 +1,15 @@
 /** The checks that `redis-ha doctor` runs on the installation. Each check turns facts into findings. Pure. */
 
 import { authoritiesOf } from "../../certs/inspect.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
 import { MARK, SCALE_WEBHOOK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { duration } from "../terminal.ts";
 import { versionOfImage } from "../version.ts";
-import { type Check, type Finding, MISSING } from "./findings.ts";
-import { kubectlFor, workloadOf } from "./group-pods.ts";
+import { type Check, type Finding, finding, MISSING } from "./findings.ts";
+import { advisedWorkload } from "./workloads.ts";
 
-const INSTALL = "redis-ha install";
 /** Since Kubernetes 1.30, `sleep` preStop hooks and native sidecars are on by default. */
 export const OLDEST_MINOR = 30;
 const DAY_MS = 86_400_000;
@@ -26,10 +26,12 @@ export const oldKubernetes = (version: string): Finding =>
   broken(
     "version",
     `Kubernetes ${version} is too old: native sidecars and preStop hooks with the sleep action need 1.${OLDEST_MINOR}`,
-    "upgrade the cluster",
+    ADVICE.upgradeCluster(),
   );
 
-export const versions: Check = ({ deployments: { webhook: deployment }, version, kubernetes, pods }) => {
+export const versions: Check = (facts) => {
+  const { version, kubernetes, pods } = facts;
+  const deployment = facts.deployments.webhook;
   const image =
     deployment === undefined || deployment === MISSING ? "" : (deployment.spec?.template.spec?.containers[0]?.image ?? "");
   const running = versionOfImage(image);
@@ -40,8 +42,8 @@ export const versions: Check = ({ deployments: { webhook: deployment }, version,
         "version",
         `this program has version ${version}, redis-ha in the cluster has ${running}`,
         running.localeCompare(version, undefined, { numeric: true }) > 0
-          ? `use the redis-ha command of version ${running}`
-          : `${INSTALL}   (installs ${version} in the cluster)`,
+          ? ADVICE.useProgramOfVersion(running)
+          : ADVICE.install(`installs ${version} in the cluster`),
       ),
     );
   if (kubernetes !== undefined && isTooOld(kubernetes)) found.push(oldKubernetes(kubernetes));
@@ -51,7 +53,7 @@ export const versions: Check = ({ deployments: { webhook: deployment }, version,
       hint(
         "version",
         `${old.length} pods were injected by another version than ${running ?? version} (first: ${place(old[0])})`,
-        `${kubectlFor(old[0])} rollout restart ${workloadOf(old[0])}   (updates the injected parts; this is optional)`,
+        ADVICE.injectAgain(advisedWorkload(facts, old[0])),
       ),
     );
   return found;
@@ -72,11 +74,11 @@ export const certificates: Check = ({ webhook, now, system }) => {
       broken(
         "webhook",
         `there is no MutatingWebhookConfiguration ${WEBHOOK_CONFIGURATION}: annotated pods start without redis-ha`,
-        INSTALL,
+        ADVICE.install(),
       ),
     ];
   const found: Finding[] = [];
-  const logs = shell`kubectl -n ${system} logs deployment/redis-ha`;
+  const logs = ADVICE.readLog(system, "deployment/redis-ha");
   for (const { name, clientConfig, failurePolicy } of webhook.webhooks ?? []) {
     const bundle = Buffer.from(clientConfig.caBundle ?? "", "base64").toString();
     const until = Math.max(0, ...authoritiesOf(bundle, now).map(({ to }) => to));
@@ -93,7 +95,7 @@ export const certificates: Check = ({ webhook, now, system }) => {
         broken(
           "webhook",
           `the CA of ${name} has expired, so the API server cannot call this webhook. With failurePolicy Fail, it refuses annotated pods`,
-          `${shell`kubectl -n ${system} rollout restart deployment redis-ha`}; ${logs}`,
+          ADVICE.restartWebhook(system),
         ),
       );
     else if (until - now < 7 * DAY_MS)
@@ -109,7 +111,7 @@ export const certificates: Check = ({ webhook, now, system }) => {
         warning(
           "webhook",
           `${name} has failurePolicy ${failurePolicy}: while redis-ha is down, annotated pods start without redis-ha`,
-          INSTALL,
+          ADVICE.install(),
         ),
       );
   }
@@ -117,26 +119,20 @@ export const certificates: Check = ({ webhook, now, system }) => {
 };
 
 export const permissions: Check = ({ rights }) =>
-  (rights ?? []).flatMap(({ what, allowed, isWide, mend = `${INSTALL}   (restores its roles)` }) => {
-    if (!allowed) return [broken("rights", `redis-ha may not ${what}`, mend)];
-    const limit = `${INSTALL} --only-namespaces=NAMES   (optional; docs/tenants.md has the steps for Helm and kustomize)`;
+  (rights ?? []).flatMap(({ what, allowed, isWide, mend = ADVICE.install("restores its roles") }) => {
+    if (!allowed) return [finding("broken", "rights", `redis-ha may not ${what}`, mend)];
+    const limit = ADVICE.limitNamespaces();
     return isWide ? [hint("rights", `redis-ha can ${what}`, limit)] : [];
   });
 
 export const dns: Check = ({ dnsEndpoints }) =>
   dnsEndpoints === 0
-    ? [
-        broken(
-          "dns",
-          "the cluster's DNS Service has no endpoints, so pods and clients cannot resolve names",
-          "kubectl -n kube-system get pods -l k8s-app=kube-dns",
-        ),
-      ]
+    ? [broken("dns", "the cluster's DNS Service has no endpoints, so pods and clients cannot resolve names", ADVICE.seeDnsPods())]
     : [];
 
 export const clocks: Check = ({ now, serverNow, nodeLeases }) => {
   const found: Finding[] = [];
-  const mend = "synchronize the clocks of this machine, the nodes and the control plane (chronyc tracking, timedatectl)";
+  const mend = ADVICE.synchronizeClocks();
   if (serverNow !== undefined && Math.abs(now - serverNow) > SKEW_MS)
     found.push(
       hint(
@@ -160,15 +156,15 @@ export const clocks: Check = ({ now, serverNow, nodeLeases }) => {
         warning(
           "clock",
           `node ${node} has not renewed its Lease for ${duration(-ahead)}, or its clock is behind`,
-          shell`kubectl describe node ${node}`,
+          ADVICE.describeNode(node),
         ),
       );
   }
   return found;
 };
 
-const broken = (check: string, message: string, mend: string): Finding => ({ level: "broken", check, message, mend });
-const warning = (check: string, message: string, mend: string): Finding => ({ level: "warning", check, message, mend });
-const hint = (check: string, message: string, mend: string): Finding => ({ level: "hint", check, message, mend });
+const broken = (check: string, message: string, mend: Advice): Finding => finding("broken", check, message, mend);
+const warning = (check: string, message: string, mend: Advice): Finding => finding("warning", check, message, mend);
+const hint = (check: string, message: string, mend: Advice): Finding => finding("hint", check, message, mend);
 const place = (pod: { metadata?: { namespace?: string; name?: string } } | undefined): string =>
   `${pod?.metadata?.namespace}/${pod?.metadata?.name}`;

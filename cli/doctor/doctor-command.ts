@@ -41,16 +41,17 @@ export function doctorCommand(): Command {
 async function check(target: Target, group: string | undefined, { json }: Flags): Promise<number> {
   const gathering = group === undefined ? gather(target) : gatherForGroup(target, await resolveGroup(group, target));
   const facts = await progress("checking the groups and the installation", gathering);
-  const { findings, passed } = diagnose(facts, group !== undefined);
+  const diagnosis = diagnose(facts, group !== undefined);
+  const { findings, passed } = diagnosis;
   const colors = colorsFor();
   print(
     json === true
-      ? JSON.stringify({ findings, notLookedAt: facts.unread, passed }, null, 2)
+      ? JSON.stringify({ ...diagnosis, notLookedAt: facts.unread }, null, 2)
       : [
           ...passedLines(passed, colors),
           ...archiveLines(facts.groups),
           "",
-          ...renderFindings(findings, facts.unread, facts.groups.length, colors),
+          ...renderFindings(findings, facts.unread, facts.groups.length, colors, diagnosis),
         ],
   );
   return exitCode(findings, facts.unread.length === 0);

@@ -16,6 +16,10 @@ export interface Passed {
 export interface Diagnosis {
   readonly findings: readonly Finding[];
   readonly passed: readonly Passed[];
+  /** the items without a finding whose facts are missing */
+  readonly notChecked: readonly string[];
+  /** how many hints about the installation were left out */
+  readonly hiddenHints: number;
 }
 
 const findingsOf = ({ checks }: Item, facts: Facts): Finding[] => checks.flatMap((check) => check(facts));
@@ -29,13 +33,22 @@ export function diagnose(facts: Facts, isAboutOneGroup = false): Diagnosis {
   const hasGroups = groupsOf(facts).length > 0;
   const results = ITEMS.map((item) => {
     const isBackground = isAboutOneGroup && item.about === "installation";
-    const findings = findingsOf(item, facts).filter(({ level }) => !isBackground || level !== "hint");
-    const wasChecked = (item.about === "installation" || hasGroups) && (item.isKnown?.(facts) ?? true);
-    return { item, findings, hasPassed: wasChecked && !isBackground && findings.length === 0 };
+    const all = findingsOf(item, facts);
+    const findings = all.filter(({ level }) => !isBackground || level !== "hint");
+    const hasSubject = item.about === "installation" || hasGroups || facts.groups.some(({ intended }) => intended === undefined);
+    const isClear = hasSubject && !isBackground && all.length === 0 && (item.applies?.(facts) ?? true);
+    const isKnown = (item.about === "installation" || hasGroups) && (item.isKnown?.(facts) ?? true);
+    return { item, findings, hidden: all.length - findings.length, isClear, isKnown };
   });
+  const findings = results.flatMap((result) => result.findings).sort(bySeverity);
+  // Another item can report under the same name, as `certificates` does under `tls`.
+  const failed = new Set(findings.filter(({ level }) => level !== "hint").map(({ check }) => check));
+  const clear = results.filter(({ item, isClear }) => isClear && !failed.has(item.name));
   return {
-    findings: results.flatMap(({ findings }) => findings).sort(bySeverity),
-    passed: results.filter(({ hasPassed }) => hasPassed).map(({ item }) => ({ item: item.name, message: item.passed })),
+    findings,
+    passed: clear.filter(({ isKnown }) => isKnown).map(({ item }) => ({ item: item.name, message: item.passed })),
+    notChecked: clear.filter(({ isKnown }) => !isKnown).map(({ item }) => item.name),
+    hiddenHints: results.reduce((sum, { hidden }) => sum + hidden, 0),
   };
 }
 
@@ -69,17 +82,26 @@ export function renderFindings(
   unread: readonly string[],
   groups: number,
   colors: Colors,
+  { notChecked = [], hiddenHints = 0 }: Partial<Diagnosis> = {},
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
   const checked = `${plural(groups, "group")} and the installation were checked`;
+  const unknown =
+    notChecked.length === 0
+      ? unread
+      : [...unread, `${notChecked.join(", ")}: the cluster, the handlers or the servers gave no answer about this`];
+  const hidden =
+    hiddenHints === 0
+      ? ""
+      : `. Not shown: ${plural(hiddenHints, "hint")} about the installation; see redis-ha doctor without a group`;
   const noFindings =
-    unread.length === 0
+    unknown.length === 0
       ? `${colors.green("ok")}: ${checked}, and no problem was found`
       : "No problem was found, but some parts could not be checked";
   return [
-    ...findingLines(findings, unread, colors),
-    findings.length === 0
+    ...findingLines(findings, unknown, colors),
+    findings.length + hiddenHints === 0
       ? noFindings
-      : `${checked}. Findings: ${count("broken")} broken, ${plural(count("warning"), "warning")}, ${plural(count("hint"), "hint")}`,
+      : `${checked}. Findings: ${count("broken")} broken, ${plural(count("warning"), "warning")}, ${plural(count("hint"), "hint")}${hidden}`,
   ];
 }

@@ -1,8 +1,8 @@
 /** Checks master Services of type LoadBalancer or NodePort for `redis-ha doctor`. Pure. */
 import { NO_ADDRESS, serviceFact } from "../../handlers/service/service-fact.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
-import type { Check } from "./findings.ts";
+import { type Check, finding } from "./findings.ts";
 
 export const exposure: Check = ({ services }) =>
   services.flatMap((service) => {
@@ -12,20 +12,20 @@ export const exposure: Check = ({ services }) =>
     const place = `Service ${namespace}/${name}`;
     if (outside.includes(NO_ADDRESS))
       return [
-        {
-          level: "warning",
-          check: "exposure",
-          message: `${place} is of type LoadBalancer and has no address. The cluster creates no load balancers, or could not create this one`,
-          mend: shell`kubectl -n ${namespace} describe service ${name}`,
-        },
+        finding(
+          "warning",
+          "exposure",
+          `${place} is of type LoadBalancer and has no address. The cluster creates no load balancers, or could not create this one`,
+          ADVICE.describe(namespace, "service", name),
+        ),
       ];
     if (service.spec.externalTrafficPolicy !== "Local") return [];
     return [
-      {
-        level: "warning",
-        check: "exposure",
-        message: `${place} has externalTrafficPolicy Local: only the master's node answers, and each change of master waits for health checks`,
-        mend: shell`kubectl -n ${namespace} patch service ${name} -p '{"spec":{"externalTrafficPolicy":"Cluster"}}'`,
-      },
+      finding(
+        "warning",
+        "exposure",
+        `${place} has externalTrafficPolicy Local: only the master's node answers, and each change of master waits for health checks`,
+        ADVICE.routeThroughAllNodes(namespace, name),
+      ),
     ];
   });

@@ -9,6 +9,7 @@ import type {
   Service,
   StatefulSet,
 } from "../../kube/types.ts";
+import type { Advice } from "../../model/advice/advice.ts";
 import type { DEPLOYMENT } from "../../model/names.ts";
 import type { WebhookCall } from "../install/webhook-call.ts";
 import type { PrintedGroup } from "../status/printed.ts";
@@ -28,6 +29,8 @@ export interface Finding {
   readonly message: string;
   /** the fix: a command, or instructions if no command can fix the problem */
   readonly mend: string;
+  /** the same fix as a piece of the catalogue; absent: the handlers have worded it */
+  readonly advice?: Omit<Advice, "text">;
 }
 
 /** A right that the handlers need, and whether they have it. */
@@ -114,6 +117,12 @@ export interface Facts {
   readonly neighbours?: readonly Pod[];
   /** undefined: they could not be read */
   readonly statefulSets?: readonly StatefulSet[] | undefined;
+  /** the Deployments whose pods belong to a group; undefined: they could not be read */
+  readonly groupDeployments?: readonly Deployment[] | undefined;
+  /** the Events FailedCreate of StatefulSets */
+  readonly failedCreates?: readonly CoreEvent[] | undefined;
+  /** the Secrets of archives that do not exist, as NAMESPACE/NAME */
+  readonly missingArchiveSecrets?: readonly string[];
   /** whether a PrometheusRule has the alerts of redis-ha; undefined: not known */
   readonly hasAlerts?: boolean | undefined;
   /** the claims that redis-ha has made */
@@ -131,7 +140,12 @@ export interface Facts {
   readonly unread: readonly string[];
 }
 
-export const finding = (level: Level, check: string, message: string, mend: string): Finding => ({ level, check, message, mend });
+/** @param mend a string only for advice that comes as text from another part of redis-ha */
+export function finding(level: Level, check: string, message: string, mend: Advice | string): Finding {
+  if (typeof mend === "string") return { level, check, message, mend };
+  const { text, ...advice } = mend;
+  return { level, check, message, mend: text, advice };
+}
 
 export type Check = (facts: Facts) => Finding[];
 

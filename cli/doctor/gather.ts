@@ -31,6 +31,7 @@ import { readStatus } from "../status/read.ts";
 import type { Target } from "../target.ts";
 import { VERSION } from "../version.ts";
 import { readNodesWithoutAgent } from "./agent-coverage.ts";
+import { readMissingArchiveSecrets } from "./archive-secrets.ts";
 import { type Facts, MISSING } from "./findings.ts";
 import { readHasAlerts } from "./installation-advice.ts";
 import type { NetworkPolicy } from "./network.ts";
@@ -39,6 +40,7 @@ import { readNamespaceLabels } from "./pod-security.ts";
 import { readProxy } from "./proxy.ts";
 import { askRights } from "./rights.ts";
 import { readTlsSecrets } from "./tls-secrets.ts";
+import { groupOfWorkload } from "./workloads.ts";
 
 export async function gather(target: Target): Promise<Facts> {
   const { kube, system, namespace } = target;
@@ -82,6 +84,10 @@ export async function gather(target: Target): Promise<Facts> {
   });
   // Only hints depend on these, so a missing right must not change the exit code.
   const statefulSets = listTrimmed<StatefulSet>(kube, PATH.statefulSets(namespace), {}).catch(() => undefined);
+  const isOfGroup = (deployment: Deployment): boolean => groupOfWorkload(deployment) !== undefined;
+  const groupDeployments = listTrimmed<Deployment>(kube, PATH.deployments(namespace), {}, isOfGroup).catch(() => undefined);
+  const refused = { fieldSelector: "reason=FailedCreate,involvedObject.kind=StatefulSet" };
+  const failedCreates = listTrimmed<CoreEvent>(kube, PATH.events(namespace), refused).catch(() => undefined);
   const hasAlerts = readHasAlerts(kube).catch(() => undefined);
   const nodesWithoutAgent = readNodesWithoutAgent(target).catch(() => undefined);
   const separate = try_("the Deployments of separate handlers", listSeparateHandlers(kube, system));
@@ -150,6 +156,9 @@ export async function gather(target: Target): Promise<Facts> {
     policies: policies === undefined ? undefined : [...policies, ...(await systemPolicies(target, items))],
     pods: concerned,
     statefulSets: await statefulSets,
+    groupDeployments: await groupDeployments,
+    failedCreates: await failedCreates,
+    missingArchiveSecrets: await readMissingArchiveSecrets(kube, concerned),
     hasAlerts: await hasAlerts,
     claims: all && (await claims),
     services: services ?? [],

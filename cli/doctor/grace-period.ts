@@ -1,8 +1,9 @@
 /** Compares a group's grace period with what must fit into it, because nobody can refuse the deletion of a pod. Pure. */
-import { shell } from "../../model/shell.ts";
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { PrintedPod } from "../status/printed.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
-import { kubectlFor, type NewestPod, ofNewestPods, printedPodsOf, workloadOf } from "./group-pods.ts";
+import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
 
 /** The default of Kubernetes, which covers a hand-over. */
 const DEFAULT_S = 30;
@@ -22,11 +23,6 @@ interface Need {
 
 const graceOf = ({ pod }: NewestPod): number => pod.spec?.terminationGracePeriodSeconds ?? DEFAULT_S;
 
-function toRaise({ pod }: NewestPod, seconds: number): string {
-  const patch = JSON.stringify({ spec: { template: { spec: { terminationGracePeriodSeconds: seconds } } } });
-  return `${kubectlFor(pod)} patch ${workloadOf(pod)} ${shell`-p ${patch}`}`;
-}
-
 export const gracePeriods: Check = (facts) =>
   ofNewestPods(facts, (newest) => {
     const ofData = tooShortForData(newest, printedPodsOf(facts, newest.group));
@@ -37,7 +33,7 @@ function tooShortForHandover(newest: NewestPod): Finding[] {
   const seconds = graceOf(newest);
   if (seconds >= DEFAULT_S) return [];
   const message = `${newest.group.name} has a grace period of ${seconds} s. A deleted master may be killed before a replica has taken over, which can lose writes`;
-  return [finding("hint", "grace-period", message, toRaise(newest, DEFAULT_S))];
+  return [finding("hint", "grace-period", message, ADVICE.raiseGracePeriod(newest.workload, DEFAULT_S))];
 }
 
 function tooShortForData(newest: NewestPod, pods: readonly PrintedPod[]): Finding[] {
@@ -47,7 +43,7 @@ function tooShortForData(newest: NewestPod, pods: readonly PrintedPod[]): Findin
   const enough = Math.max(DEFAULT_S, Math.ceil((MARGIN * need.seconds + RESERVE_S) / 60) * 60);
   const isTooShort = need.seconds + RESERVE_S > grace;
   const message = `${newest.group.name} has a grace period of ${grace} s, and ${need.source}. ${isTooShort ? "" : "That leaves little reserve. "}${need.risk}`;
-  return [finding(isTooShort ? "warning" : "hint", "grace-period", message, toRaise(newest, enough))];
+  return [finding(isTooShort ? "warning" : "hint", "grace-period", message, ADVICE.raiseGracePeriod(newest.workload, enough))];
 }
 
 /** What keeps the data when all pods end: the final snapshot, or else the copy to a new pod. An append-only file needs neither. */

@@ -1,19 +1,15 @@
 /** Doctor's checks of what a group needs for production (docs/production.md), apart from memory and CPU. */
 import type { Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { workloadIn } from "../../model/advice/kubectl.ts";
-import { ANNOTATION } from "../../model/names.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
-
-const EXAMPLE = "manifests/examples/production.yaml";
+import { placeOfOption } from "./option-place.ts";
 
 export const archived: Check = (facts) =>
   ofNewestPods(facts, ({ group, fact }) => {
     if (fact.settings.archive !== undefined) return [];
     const message = `${group.name} has no archive, so nothing undoes a FLUSHALL or the deletion of its namespace`;
-    const mend = `nothing for a cache; otherwise set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`;
+    const mend = ADVICE.addArchive();
     return [finding("hint", "archive", message, mend)];
   });
 
@@ -21,19 +17,20 @@ export const encrypted: Check = (facts) =>
   ofNewestPods(facts, ({ group, fact }) => {
     if (fact.settings.tlsSecret !== undefined) return [];
     const message = `${group.name} does not use TLS, so its password and its data cross the network in plain text`;
-    const mend = "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A roll-out cannot add TLS";
+    const mend = ADVICE.readAboutTls();
     return [finding("hint", "tls", message, mend)];
   });
 
 export const persistence: Check = (facts) =>
   ofNewestPods(facts, (newest) => [...files(newest, facts), ...startOrder(newest, facts)]);
 
-function files({ group, fact }: NewestPod, facts: Facts): Finding[] {
+function files(newest: NewestPod, facts: Facts): Finding[] {
+  const { group, fact, workload } = newest;
   if (fact.volume === undefined) {
     // Without an archive too, the item "storage" reports that all data can be lost.
     if (fact.settings.archive === undefined) return [];
     const message = `${group.name} has no volumes. When all pods end at once, it must load its archive, which lacks the last second or so`;
-    return [finding("hint", "persistence", message, `give each pod a volume, as in ${EXAMPLE}`)];
+    return [finding("hint", "persistence", message, ADVICE.addVolumes())];
   }
   if (!printedPodsOf(facts, group).some(({ appendOnly }) => appendOnly === false)) return [];
   return [
@@ -41,12 +38,12 @@ function files({ group, fact }: NewestPod, facts: Facts): Finding[] {
       "hint",
       "persistence",
       `${group.name} has volumes, but appendonly is off. When all pods crash at once, the writes since the last snapshot are lost`,
-      `add --appendonly yes to the arguments of Redis, as in ${EXAMPLE}`,
+      ADVICE.setServerOption(workload, placeOfOption(facts, newest, "appendonly"), "appendonly", "yes"),
     ),
   ];
 }
 
-function startOrder({ group, pod }: NewestPod, { statefulSets = [] }: Facts): Finding[] {
+function startOrder({ group, pod, workload }: NewestPod, { statefulSets = [] }: Facts): Finding[] {
   const owner = statefulSets.find(({ metadata }) => isOwnedBy(pod, metadata?.uid));
   if (owner === undefined || owner.spec?.podManagementPolicy === "Parallel") return [];
   return [
@@ -54,7 +51,7 @@ function startOrder({ group, pod }: NewestPod, { statefulSets = [] }: Facts): Fi
       "hint",
       "persistence",
       `the StatefulSet of ${group.name} starts its pods one after the other, so one pod that cannot start keeps the later ones down`,
-      ADVICE.startPodsInParallel(workloadIn(group.namespace, workloadOfPod(pod))).text,
+      ADVICE.startPodsInParallel(workload),
     ),
   ];
 }

@@ -1,56 +1,44 @@
 /** The checks that `redis-ha doctor` runs on the groups. Each check turns facts into findings. Pure. */
 import { findUninjected } from "../../handlers/watch/uninjected.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NAMES_A_CAUSE, splitHelp } from "../../model/causes.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { keepsMasterless } from "../../model/restore.ts";
-import { shell } from "../../model/shell.ts";
+import { minReplicasFor } from "../../model/settings.ts";
 import { refusalOf, writesText } from "../../model/writes.ts";
 import { unarmedGuards } from "../status/guard-words.ts";
-import { type Check, finding } from "./findings.ts";
-import { groupsOf, kubectlFor, workloadOf } from "./group-pods.ts";
+import { type Check, type Facts, finding } from "./findings.ts";
+import { groupsOf } from "./group-pods.ts";
+import { awaitedBy, whileWaiting } from "./passing.ts";
+import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const states: Check = ({ groups }) =>
-  groups.flatMap(({ namespace, cluster, state, halted, notices, writes, intended }) => {
+  groups.flatMap(({ namespace, cluster, state, halted, notices, writes, intended, passing }) => {
     const name = `${namespace}/${cluster}`;
     const refusal = refusalOf(writes);
     if (refusal?.help !== undefined) return [finding("broken", "group", `${name}: ${writesText(refusal)}`, refusal.help)];
     if (intended !== undefined) return [];
     if (state === "halted")
-      return [
-        finding("broken", "group", `${name} is halted: ${halted ?? notices[0]?.message ?? "?"}`, shell`redis-ha status ${name}`),
-      ];
+      return [finding("broken", "group", `${name} is halted: ${halted ?? notices[0]?.message ?? "?"}`, ADVICE.seeStatus(name))];
     if (state === "masterless")
       return [
         finding(
           "broken",
           "group",
           `${name} has no master: ${notices[0]?.message ?? "see its status"}`,
-          shell`redis-ha status ${name} --watch`,
+          passing === undefined ? ADVICE.watchStatus(name) : ADVICE.waitFor(passing.waitsFor),
         ),
       ];
     const quorum = notices.find(({ reason }) => reason === REASON.QuorumLost);
-    if (quorum !== undefined)
-      return [
-        finding(
-          "broken",
-          "group",
-          `${name}: ${quorum.message}`,
-          shell`kubectl -n ${namespace} get pods -l ${LABEL.sentinel}=true`,
-        ),
-      ];
+    if (quorum !== undefined) return [finding("broken", "group", `${name}: ${quorum.message}`, ADVICE.seeSentinels(namespace))];
     const late = notices.find(({ reason }) => reason === REASON.EndpointsLate);
-    if (late !== undefined)
-      return [
-        finding(
-          "broken",
-          "group",
-          `${name}: ${late.message}`,
-          "kubectl -n kube-system get pods -l component=kube-controller-manager   (with a hosted control plane, ask its provider)",
-        ),
-      ];
+    if (late !== undefined) return [finding("broken", "group", `${name}: ${late.message}`, ADVICE.seeControllerManager())];
     return state === "degraded" && !notices.some(({ reason }) => NAMES_A_CAUSE.has(reason))
-      ? [finding("warning", "group", `${name} is degraded. Its status shows what is wrong`, shell`redis-ha status ${name}`)]
+      ? whileWaiting(passing?.waitsFor, [
+          finding("warning", "group", `${name} is degraded. Its status shows what is wrong`, ADVICE.seeStatus(name)),
+        ])
       : [];
   });
 
@@ -61,7 +49,7 @@ export const causes: Check = ({ groups }) =>
     return notices
       .filter(({ reason }) => NAMES_A_CAUSE.has(reason))
       .map(({ reason, message }) => {
-        const { cause, help = shell`redis-ha status ${name}` } = splitHelp(message);
+        const { cause, help = ADVICE.seeStatus(name) } = splitHelp(message);
         return finding("warning", "group", `${name}: ${reason}: ${cause}`, help);
       });
   });
@@ -74,8 +62,10 @@ export const annotations: Check = (facts) => {
   return facts.groups.flatMap(({ namespace, cluster, notices }) => {
     const name = `${namespace}/${cluster}`;
     const own = pods.find((one) => one.name === name)?.redis.map(({ pod }) => pod) ?? [];
-    const workloads = [...new Set(own.map(workloadOf))].map((workload) => workload.replace(" ", "/")).join(" ");
-    const mend = `${kubectlFor(own[0])} edit ${workloads}   (correct the annotations of the pod template; docs/annotations.md lists the values)`;
+    const mend = ADVICE.correctAnnotations(
+      namespace,
+      own.map((pod) => advisedWorkload(facts, pod)),
+    );
     return notices
       .filter(({ reason }) => OF_SETTINGS.has(reason))
       .map(({ message }) => finding("warning", "settings", `${name}: ${message}`, mend));
@@ -90,7 +80,7 @@ export const passwords: Check = ({ groups }) =>
     notices
       .filter(({ reason }) => OF_PASSWORDS.has(reason))
       .map(({ message }) =>
-        finding("warning", "password", `${namespace}/${cluster}: ${message}`, "see docs/password.md for the next step"),
+        finding("warning", "password", `${namespace}/${cluster}: ${message}`, ADVICE.readAboutPasswordChange()),
       ),
   );
 
@@ -100,7 +90,7 @@ export const injection: Check = ({ pods }) =>
       "broken",
       "injection",
       `pod ${metadata?.namespace}/${metadata?.name} asks for group ${metadata?.annotations?.[ANNOTATION.cluster] ?? metadata?.labels?.[LABEL.cluster] ?? "?"} but was not injected. It runs without redis-ha`,
-      shell`kubectl -n ${metadata?.namespace ?? ""} delete pod ${metadata?.name ?? ""}   (its workload creates a new pod; the namespace must not have the label ${LABEL.injection}=disabled)`,
+      ADVICE.replaceUninjectedPod(metadata?.namespace ?? "", metadata?.name ?? ""),
     ),
   );
 
@@ -129,20 +119,30 @@ export const selectors: Check = ({ events, groups, services, now }) => {
         "warning",
         "selector",
         `another program changes the selector of Service ${service}. The selector was repaired ${times} times, the last time within the last hour`,
-        shell`remove spec.selector of this Service from your manifests or chart (kubectl -n ${service.split("/")[0] ?? ""} get service ${service.split("/")[1] ?? ""} --show-managed-fields -o yaml shows which program changes it)`,
+        ADVICE.removeSelector(service.split("/")[0] ?? "", service.split("/")[1] ?? ""),
       ),
     );
 };
 
 /** Reports guards that are not armed. These are hints, because Sentinel still replaces a lost master. Pure. */
-export const guards: Check = ({ groups }) =>
-  groups.flatMap(({ namespace, cluster, pods = [], restore }) =>
-    unarmedGuards(keepsMasterless(restore) ? [] : pods).map(({ pods, why, help }) =>
-      finding(
-        "hint",
-        "guard",
-        `${namespace}/${cluster}: the guard is not armed in ${pods}: ${why}. A lost master is replaced only after down-after`,
-        `${help} (docs/guard.md)`,
-      ),
-    ),
-  );
+export const guards: Check = (facts) =>
+  facts.groups.flatMap((group) => {
+    const { namespace, cluster, pods = [], restore } = group;
+    const name = `${namespace}/${cluster}`;
+    return unarmedGuards(keepsMasterless(restore) ? [] : pods).flatMap(({ pods, state, why, help }) => {
+      const message = `${name}: the guard is not armed in ${pods}: ${why}. A lost master is replaced only after down-after (docs/guard.md)`;
+      const removal = state === "settings" ? removalOfLowSettings(facts, name) : undefined;
+      const isChosen = state === "disabled" || removal !== undefined;
+      return whileWaiting(isChosen ? undefined : awaitedBy(group), [finding("hint", "guard", message, removal ?? help)]);
+    });
+  });
+
+/** Names only an annotation that is set, and that is too low for the pods that the workload asks for. */
+function removalOfLowSettings(facts: Facts, group: string): Advice | undefined {
+  const pods = groupsOf(facts).find(({ name }) => name === group)?.redis ?? [];
+  const newest = pods.toSorted((a, b) => b.fact.createdAt - a.fact.createdAt)[0]?.pod;
+  const size = ownerOf(facts, newest)?.spec?.replicas ?? pods.length;
+  const safe = { [ANNOTATION.quorum]: Math.floor(size / 2) + 1, [ANNOTATION.minReplicasToWrite]: minReplicasFor(size, {}) };
+  const [key] = Object.entries(safe).find(([key, least]) => Number(newest?.metadata?.annotations?.[key]) < least) ?? [];
+  return key === undefined ? undefined : ADVICE.removeAnnotation(advisedWorkload(facts, newest), key);
+}

@@ -6,13 +6,15 @@
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import type { Container, Pod } from "../../kube/types.ts";
+import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { LABEL } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
 import { workloadOfPod } from "../../model/workload-of.ts";
 import type { PrintedPod } from "../status/printed.ts";
 import type { Facts, Finding } from "./findings.ts";
+import { advisedWorkload } from "./workloads.ts";
 
 export interface GroupPods {
   /** NAMESPACE/GROUP */
@@ -49,6 +51,7 @@ export interface NewestPod {
   readonly group: GroupPods;
   readonly pod: Pod;
   readonly fact: PodFact;
+  readonly workload: AdvisedWorkload;
   /** the container of Redis */
   readonly server: Container | undefined;
 }
@@ -60,7 +63,7 @@ export const ofNewestPods = (facts: Facts, check: (newest: NewestPod) => Finding
     const newest = group.redis.find(({ fact }) => fact === chosen);
     if (newest === undefined || newest.fact.settingsInvalid) return [];
     const server = newest.pod.spec?.containers.find(({ name }) => name === newest.fact.settings.container);
-    return check({ group, ...newest, server });
+    return check({ group, ...newest, server, workload: advisedWorkload(facts, newest.pod) });
   });
 
 /**
@@ -74,15 +77,6 @@ export function workloadOf(pod: Pod | undefined): string {
 
 /** Returns the start of a kubectl command for the pod's namespace, such as `kubectl -n shop`. */
 export const kubectlFor = (pod: Pod | undefined): string => shell`kubectl -n ${pod?.metadata?.namespace ?? "NAMESPACE"}`;
-
-export const scale = (pod: Pod | undefined, replicas: number): string =>
-  `${kubectlFor(pod)} scale ${workloadOf(pod)} --replicas=${replicas}`;
-
-/** Returns the command that takes a single pod to three. Unlike `scale`, the annotation outlasts the next apply. */
-export const grow = (pod: Pod | undefined): string =>
-  pod?.metadata?.annotations?.[ANNOTATION.replicas] === undefined
-    ? `${kubectlFor(pod)} annotate ${workloadOf(pod)} ${ANNOTATION.replicas}=3`
-    : scale(pod, 3);
 
 /**
  * Returns a `kubectl patch` command that sets an annotation in the pod template. `kubectl annotate` is not enough: a

@@ -1,8 +1,9 @@
 /** Doctor's check that the webhook and the handlers run, that the API server reaches them, and that each group has handlers. Pure. */
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
 import type { Deployment } from "../../kube/types.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { DEPLOYMENT } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { helpFor } from "../install/webhook-call.ts";
 import { networkOf } from "../install/webhook-network.ts";
 import { type Check, type Facts, type Finding, finding, MISSING } from "./findings.ts";
@@ -21,12 +22,9 @@ export const installed: Check = (facts) => [
     const isReady = status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") === true;
     if (isReady && NO_ROUTE.test(says))
       return [
-        hint(
-          `pod ${metadata?.name} is ready, but the API server does not reach its admin port: ${says}`,
-          "let the control plane reach that port of the handlers, which redis-ha switchover and promote need (docs/production.md#managed-clusters)",
-        ),
+        hint(`pod ${metadata?.name} is ready, but the API server does not reach its admin port: ${says}`, ADVICE.openAdminPort()),
       ];
-    const logs = shell`kubectl -n ${facts.system} logs ${metadata?.name ?? ""}`;
+    const logs = ADVICE.readLog(facts.system, metadata?.name ?? "");
     return [broken(`pod ${metadata?.name} is not ready: ${says}`, logs)];
   }),
 ];
@@ -41,17 +39,21 @@ function checkWebhookCall({ webhookCall: call, webhook, deployments }: Facts): F
   if (call === undefined || call.result === "reached") return [];
   if (call.result === "failed")
     return [
-      broken(`the API server cannot call the webhook, so ${LOSS.webhook}: ${call.why}`, helpFor(call.why, networkOf(deployment))),
+      finding(
+        "broken",
+        "install",
+        `the API server cannot call the webhook, so ${LOSS.webhook}: ${call.why}`,
+        helpFor(call.why, networkOf(deployment)),
+      ),
     ];
-  const mend =
-    "run redis-ha doctor -n NAMESPACE for a namespace that may have groups, with the right to create Deployments there";
+  const mend = ADVICE.checkInNamespace();
   return [hint(`it is not known whether the API server reaches the webhook: ${call.why}`, mend)];
 }
 
 function checkPartInstalled({ deployments, system }: Facts, part: keyof typeof DEPLOYMENT): Finding[] {
   const [deployment, name] = [deployments[part], DEPLOYMENT[part]];
   if (deployment !== MISSING) return deployment === undefined ? [] : checkReplicas(system, name, deployment, LOSS[part]);
-  const mend = "redis-ha install   (if it is in another namespace: --system-namespace NAME)";
+  const mend = ADVICE.install("if it is in another namespace: --system-namespace NAME");
   return [broken(`there is no Deployment ${name} in namespace ${system}`, mend)];
 }
 
@@ -61,7 +63,7 @@ function checkSeparateHandlers(facts: Facts): Finding[] {
   const shared = deployments.handlers === MISSING ? 0 : (deployments.handlers?.spec?.replicas ?? 0);
   const both = broken(
     `${DEPLOYMENT.handlers} runs beside the separate handlers of namespaces, so new pods of the handlers cannot lead`,
-    "redis-ha install --separate-handlers   (or --no-separate-handlers; with Helm: helm upgrade with your values)",
+    ADVICE.chooseHandlers(),
   );
   return [
     ...(shared > 0 ? [both] : []),
@@ -71,18 +73,15 @@ function checkSeparateHandlers(facts: Facts): Finding[] {
     ...namespacesWithGroups(facts)
       .filter((namespace) => !all.some((one) => managedNamespaceOf(one) === namespace))
       .map((namespace) =>
-        broken(
-          `namespace ${namespace} has a group, but no handlers, so ${LOSS.handlers} there`,
-          shell`redis-ha install --only-namespaces=${namespace}   (with Helm: add the namespace to onlyNamespaces)`,
-        ),
+        broken(`namespace ${namespace} has a group, but no handlers, so ${LOSS.handlers} there`, ADVICE.addNamespace(namespace)),
       ),
   ];
 }
 
 function checkReplicas(system: string, name: string, { spec, status }: Deployment, loss: string): Finding[] {
   const [wanted, ready] = [spec?.replicas ?? 1, status?.readyReplicas ?? 0];
-  const logs = shell`kubectl -n ${system} describe deployment ${name}; kubectl -n ${system} logs deployment/${name}`;
-  const scale = shell`kubectl -n ${system} scale deployment ${name} --replicas=2`;
+  const logs = ADVICE.inspectOwnDeployment(system, name);
+  const scale = ADVICE.scaleOwnDeployment(system, name);
   if (wanted === 0) return [broken(`${name} is scaled to 0, so ${loss}`, scale)];
   if (ready === 0) return [broken(`no replica of ${name} is ready, so ${loss}`, logs)];
   return [
@@ -91,6 +90,6 @@ function checkReplicas(system: string, name: string, { spec, status }: Deploymen
   ];
 }
 
-const broken = (message: string, mend: string): Finding => finding("broken", "install", message, mend);
-const warning = (message: string, mend: string): Finding => finding("warning", "install", message, mend);
-const hint = (message: string, mend: string): Finding => finding("hint", "install", message, mend);
+const broken = (message: string, mend: Advice): Finding => finding("broken", "install", message, mend);
+const warning = (message: string, mend: Advice): Finding => finding("warning", "install", message, mend);
+const hint = (message: string, mend: Advice): Finding => finding("hint", "install", message, mend);

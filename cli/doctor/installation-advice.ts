@@ -2,6 +2,7 @@
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Deployment } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { listed } from "../../model/short.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 
@@ -13,7 +14,7 @@ export const priorityClass: Check = (facts) => {
   if (without.length === 0) return [];
   const names = listed(without.map(({ metadata }) => metadata?.name ?? "?"));
   const message = `the pods of ${names} have no PriorityClass, so on a full cluster they may be evicted or stay Pending`;
-  return [finding("hint", "priority", message, "set priorityClassName: redis-ha in their pod templates")];
+  return [finding("hint", "priority", message, ADVICE.setPriorityClass())];
 };
 
 /** The webhook's variables that name the images which it injects. */
@@ -33,7 +34,7 @@ export const pinnedImages: Check = (facts) => {
       "hint",
       "digests",
       `redis-ha names images without a digest, so whoever can push these tags can run code beside your data: ${listed([...unpinned])}`,
-      "redis-ha install --image=IMAGE:TAG@sha256:DIGEST --boot-image=IMAGE:TAG@sha256:DIGEST   (with Helm: image.tag and bootImage.tag; see docs/images.md)",
+      ADVICE.pinOwnImages(),
     ),
   ];
 };
@@ -62,7 +63,7 @@ export const alerts: Check = ({ hasAlerts }) =>
           "hint",
           "alerts",
           "no PrometheusRule has the alerts of redis-ha. Unless you load them in another way, nobody hears of a group that fails",
-          "kubectl apply -k manifests/overlays/monitoring   (with Helm: --set monitoring.enabled=true; both need the Prometheus Operator)",
+          ADVICE.installAlerts(),
         ),
       ]
     : [];

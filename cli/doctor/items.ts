@@ -1,8 +1,10 @@
 /** Everything that doctor checks, in the order of its output. docs/production.md has a row for each item of its checklist. */
 
+import type { PrintedPod } from "../status/printed.ts";
 import { agentCoverage } from "./agent-coverage.ts";
 import { announcements } from "./announcement-check.ts";
 import { archives } from "./archive-check.ts";
+import { archiveSecrets } from "./archive-secrets.ts";
 import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { unusedClaims } from "./claims-check.ts";
 import { exposure } from "./exposure-check.ts";
@@ -17,12 +19,13 @@ import { networks } from "./network-check.ts";
 import { nodeAgents } from "./node-agent.ts";
 import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";
+import { refusedPods } from "./refused-pods.ts";
 import { cpu, memory } from "./resource-advice.ts";
 import { budgets, imageTags, ownPasswords, sizes, volumes, writeSettings } from "./risks.ts";
-import { runTimeChanges } from "./run-time-check.ts";
+import { runTimeChanges, runTimeMaxmemory } from "./run-time-check.ts";
 import { clientServices } from "./service-check.ts";
 import { survival } from "./survival-check.ts";
-import { groupCertificates } from "./tls-secrets.ts";
+import { groupCertificates, tlsSecretsOf } from "./tls-secrets.ts";
 
 export interface Item {
   readonly name: string;
@@ -32,6 +35,8 @@ export interface Item {
   readonly checks: readonly Check[];
   /** whether the facts suffice to say that the item has passed; absent: they always do */
   readonly isKnown?: (facts: Facts) => boolean;
+  /** whether there is anything to check; absent: there always is */
+  readonly applies?: (facts: Facts) => boolean;
   /** a group or an installation works without it */
   readonly isForProduction?: true;
 }
@@ -41,6 +46,13 @@ const hasDeployments = ({ deployments }: Facts): boolean => Object.values(deploy
 /** Only the handlers know the servers' state and settings, and only of the servers that answer. */
 const hasLiveStatus = ({ groups }: Facts): boolean =>
   groups.length > 0 && groups.every(({ source, master }) => source === "handlers" && master !== undefined);
+
+/** Whether the master of each group has given this answer. */
+const serversSay =
+  (field: keyof PrintedPod) =>
+  (facts: Facts): boolean =>
+    hasLiveStatus(facts) &&
+    facts.groups.every(({ pods, master }) => pods.some((pod) => pod.name === master && pod[field] !== undefined));
 
 const OF_INSTALLATION: readonly Omit<Item, "about">[] = [
   {
@@ -110,7 +122,7 @@ const OF_INSTALLATION: readonly Omit<Item, "about">[] = [
 ];
 
 const OF_GROUPS: readonly Omit<Item, "about">[] = [
-  { name: "group", passed: "no group reports a fault", checks: [states, causes, archives], isKnown: hasLiveStatus },
+  { name: "group", passed: "no group reports a fault", checks: [states, causes, refusedPods, archives], isKnown: hasLiveStatus },
   {
     name: "pods",
     passed: "each group has enough pods, on separate nodes",
@@ -124,7 +136,7 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     checks: [annotations, writeSettings],
     isKnown: hasLiveStatus,
   },
-  { name: "guard", passed: "the guards are armed", checks: [guards], isKnown: hasLiveStatus },
+  { name: "guard", passed: "the guards are armed", checks: [guards], isKnown: serversSay("guard") },
   {
     name: "services",
     passed: "each Service of a group leads where it should",
@@ -141,7 +153,8 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     name: "disruption",
     passed: "one PodDisruptionBudget protects each group",
     checks: [budgets],
-    isKnown: (facts) => facts.budgets !== undefined && groupsOf(facts).every(({ redis }) => redis.length > 1),
+    isKnown: ({ budgets }) => budgets !== undefined,
+    applies: (facts) => groupsOf(facts).every(({ redis }) => redis.length > 1),
   },
   {
     name: "promotion",
@@ -151,27 +164,25 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
   },
   {
     name: "run-time",
-    passed: "no carried setting and no user exists only in memory",
-    checks: [runTimeChanges],
-    isKnown: hasLiveStatus,
+    passed: "no maxmemory, no carried setting and no user exists only in memory",
+    checks: [runTimeChanges, runTimeMaxmemory],
+    isKnown: serversSay("configuredMaxmemoryBytes"),
   },
   { name: "storage", passed: "the data outlasts the pods, and no claim is shared or unused", checks: [volumes, unusedClaims] },
   {
     name: "persistence",
     passed: "each pod writes an append-only file to its own volume",
     checks: [persistence],
-    isKnown: (facts) =>
-      hasLiveStatus(facts) &&
-      facts.groups.every(({ pods }) => pods.some(({ appendOnly }) => appendOnly === true)) &&
-      groupsOf(facts).every(({ redis }) => redis.every(({ fact }) => fact.volume !== undefined)),
+    isKnown: serversSay("appendOnly"),
+    applies: (facts) => groupsOf(facts).every(({ redis }) => redis.every(({ fact }) => fact.volume !== undefined)),
     isForProduction: true,
   },
-  { name: "archive", passed: "each group has an archive", checks: [archived], isForProduction: true },
+  { name: "archive", passed: "each group has an archive", checks: [archived, archiveSecrets], isForProduction: true },
   {
     name: "memory",
     passed: "maxmemory is set, and twice as much memory is reserved",
     checks: [memory],
-    isKnown: hasLiveStatus,
+    isKnown: serversSay("memory"),
     isForProduction: true,
   },
   { name: "cpu", passed: "Redis has a CPU request and no CPU limit", checks: [cpu], isForProduction: true },
@@ -179,16 +190,23 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     name: "grace-period",
     passed: "the grace period covers a hand-over, and the last save or copy",
     checks: [gracePeriods],
+    isKnown: serversSay("memory"),
     isForProduction: true,
   },
   { name: "image", passed: "the server's image has a version", checks: [imageTags] },
-  { name: "password", passed: "each group has its own password", checks: [ownPasswords, passwords] },
+  {
+    name: "password",
+    passed: "the servers ask for a password, and no two groups name the same Secret",
+    checks: [ownPasswords, passwords],
+    isKnown: serversSay("hasPassword"),
+  },
   { name: "tls", passed: "each group uses TLS", checks: [encrypted], isForProduction: true },
   {
     name: "certificates",
     passed: "the groups' certificates are valid",
     checks: [groupCertificates],
-    isKnown: ({ tlsSecrets }) => tlsSecrets.length > 0,
+    isKnown: ({ tlsSecrets, pods }) => tlsSecrets.length >= tlsSecretsOf(pods).length,
+    applies: ({ pods }) => tlsSecretsOf(pods).length > 0,
   },
   {
     name: "security",

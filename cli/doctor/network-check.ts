@@ -3,11 +3,12 @@
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
 import { handlersPeers } from "../../handlers/owned/network-policy.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ARCHIVER_PORT } from "../../model/archive.ts";
 import { hasArchiver } from "../../model/archive-settings.ts";
 import { hasGuard } from "../../model/guard.ts";
 import { GUARD_PORT, HANDLERS_FOR, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { type Check, finding } from "./findings.ts";
 import { type GroupPods, groupsOf } from "./group-pods.ts";
 import { blocking, blockingEgress, type End } from "./network.ts";
@@ -44,7 +45,7 @@ export const networks: Check = (facts) => {
           egress.add(`NetworkPolicy ${system}/${policy} blocks traffic from redis-ha to port ${port} in namespace ${namespace}`);
       }
     }
-    const found = (level: "broken" | "warning", messages: ReadonlySet<string>, mend: string) =>
+    const found = (level: "broken" | "warning", messages: ReadonlySet<string>, mend: Advice) =>
       messages.size === 0 ? [] : [finding(level, "network", `${name}: ${[...messages].join("; ")}`, mend)];
     return [
       ...found("broken", ingress, letIn(group, system)),
@@ -66,36 +67,36 @@ const portsOf = ({ redis }: GroupPods): object[] =>
   ].map((port) => ({ protocol: "TCP", port }));
 const podsOf = ({ cluster }: GroupPods): object => ({ podSelector: { matchLabels: { [LABEL.cluster]: cluster } } });
 const inNamespace = (name: string): object => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
-const apply = (policy: object): string =>
-  shell`echo ${JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", ...policy })} | kubectl apply -f -`;
 
 /**
  * Returns a command that creates a NetworkPolicy for ingress from the handlers and from the group's own pods.
  * NetworkPolicies are additive, so the existing policies need no change.
  */
-function letIn(group: GroupPods, system: string): string {
+function letIn(group: GroupPods, system: string): Advice {
   const own = podsOf(group);
-  const command = apply({
-    metadata: { namespace: group.namespace, name: `${group.cluster}-let-redis-ha-in` },
-    spec: {
-      ...own,
-      policyTypes: ["Ingress"],
-      ingress: [
-        { from: [own, ...handlersPeers(system, group.namespace)], ports: portsOf(group) },
-        { from: [own], ports: [{ protocol: "TCP", port: GUARD_PORT }] },
-      ],
+  return ADVICE.addNetworkPolicy(
+    {
+      metadata: { namespace: group.namespace, name: `${group.cluster}-let-redis-ha-in` },
+      spec: {
+        ...own,
+        policyTypes: ["Ingress"],
+        ingress: [
+          { from: [own, ...handlersPeers(system, group.namespace)], ports: portsOf(group) },
+          { from: [own], ports: [{ protocol: "TCP", port: GUARD_PORT }] },
+        ],
+      },
     },
-  });
-  return `${command}   (clients need a rule of their own)`;
+    "clients need a rule of their own",
+  );
 }
 
 /**
  * Returns a command that creates a NetworkPolicy for egress from the handlers to the group. The policy selects only the
  * handlers of this group. Selecting more pods could cut them off: a pod's first egress policy denies all other egress.
  */
-function letOut(group: GroupPods, handlers: End): string {
+function letOut(group: GroupPods, handlers: End): Advice {
   const members = { ...inNamespace(group.namespace), ...podsOf(group) };
-  return apply({
+  return ADVICE.addNetworkPolicy({
     // The dot keeps the policy name unique, because a namespace name cannot contain a dot.
     metadata: { namespace: handlers.namespace, name: `redis-ha-to-${group.namespace}.${group.cluster}` },
     spec: {
@@ -106,15 +107,17 @@ function letOut(group: GroupPods, handlers: End): string {
   });
 }
 
-function letBetween(group: GroupPods): string {
+function letBetween(group: GroupPods): Advice {
   const own = podsOf(group);
-  const command = apply({
-    metadata: { namespace: group.namespace, name: `${group.cluster}-let-replication-out` },
-    spec: {
-      ...own,
-      policyTypes: ["Egress"],
-      egress: [{ to: [own], ports: [...portsOf(group), { protocol: "TCP", port: GUARD_PORT }] }],
+  return ADVICE.addNetworkPolicy(
+    {
+      metadata: { namespace: group.namespace, name: `${group.cluster}-let-replication-out` },
+      spec: {
+        ...own,
+        policyTypes: ["Egress"],
+        egress: [{ to: [own], ports: [...portsOf(group), { protocol: "TCP", port: GUARD_PORT }] }],
+      },
     },
-  });
-  return `${command}   (the pods also need a rule for DNS)`;
+    "the pods also need a rule for DNS",
+  );
 }

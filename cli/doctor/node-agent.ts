@@ -2,16 +2,17 @@
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Pod } from "../../kube/types.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NODE_AGENT, POD_SECURITY } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { listed, short } from "../../model/short.ts";
 import { POD_ANSWER, proxyPath } from "../handlers.ts";
 import type { Target } from "../target.ts";
 import { type AgentSeen, type Check, type Finding, finding, type Level, MISSING, type NodeAgentSeen } from "./findings.ts";
 
 const COST = "clients without timeouts can hang for 15 minutes when the master's node dies";
-const INSTALL = "redis-ha install --node-agent   (with Helm: --set nodeAgent.enabled=true)";
-const OTHER_CONNECTIONS = "give the clients of any other connection a timeout (docs/clients/README.md)";
+const INSTALL = ADVICE.installNodeAgent();
+const OTHER_CONNECTIONS = ADVICE.setClientTimeouts();
 
 /** Rejects with 404 if the agent is not installed. */
 export async function readNodeAgent({ kube, system }: Target): Promise<NodeAgentSeen> {
@@ -33,21 +34,21 @@ export async function readNodeAgent({ kube, system }: Target): Promise<NodeAgent
 }
 
 export const nodeAgents: Check = ({ nodeAgent, system, systemLabels }) => {
-  const about = (level: Level, text: string, mend: string): Finding =>
+  const about = (level: Level, text: string, mend: Advice): Finding =>
     finding(level, "node-agent", `the node agent ${text}`, mend);
   if (nodeAgent === undefined) return [];
   if (nodeAgent === MISSING) return [about("hint", `is not installed, so ${COST}`, INSTALL)];
   const { nodes, agents } = nodeAgent;
   const found: Finding[] = [];
   if (POD_SECURITY.levels.some((level) => level === systemLabels[POD_SECURITY.label])) {
-    const label = shell`kubectl label --overwrite namespace ${system} ${POD_SECURITY.label}=privileged`;
+    const label = ADVICE.allowNodeAgent(system);
     found.push(about("warning", `gets no new pods, because of the Pod Security level of ${system}. Without it, ${COST}`, label));
   }
   if (agents.length < nodes) {
-    const describe = shell`kubectl -n ${system} describe daemonset ${NODE_AGENT.name}`;
+    const describe = ADVICE.describe(system, "daemonset", NODE_AGENT.name);
     found.push(about("warning", `is missing on ${nodes - agents.length} of ${nodes} nodes. There, ${COST}`, describe));
   }
-  const logs = shell`kubectl -n ${system} logs -l app.kubernetes.io/component=node-agent --prefix   (docs/node-agent.md)`;
+  const logs = ADVICE.readAgentLogs(system);
   const said = agents.flatMap(({ node, limits }) => (limits ?? [undefined]).map((limit) => ({ node, limit })));
   for (const [limit, all] of Map.groupBy(said, (one) => one.limit)) {
     const text = `on ${listed(all.map(({ node }) => node))} ${limit ?? "is ready, but could not be asked whether it can work"}`;

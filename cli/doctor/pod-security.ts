@@ -5,8 +5,8 @@
 import type { Kube } from "../../kube/client.ts";
 import type { Labels } from "../../kube/selector.ts";
 import type { KubeObject } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { DEDICATED_LABEL, POD_SECURITY } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { CHOSEN_RULE } from "../install/namespace-rules.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 import { namespacesWithGroups } from "./group-pods.ts";
@@ -26,7 +26,7 @@ export const podSecurity: Check = (facts) =>
     const labels = facts.namespaceLabels?.get(namespace);
     if (labels === undefined || POD_SECURITY.levels.some((level) => level === labels[POD_SECURITY.label])) return [];
     const problem = `namespace ${namespace} has a group, but no label that enforces the Pod Security standard baseline or restricted`;
-    const mend = shell`kubectl label namespace ${namespace} ${POD_SECURITY.label}=baseline --overwrite   (with --dry-run=server it lists the pods that do not meet the standard)`;
+    const mend = ADVICE.enforcePodSecurity(namespace);
     return isRequired(facts)
       ? finding("broken", "security", `${problem}. This installation requires it, so new pods of the group are refused`, mend)
       : finding("warning", "security", `${problem}. An attacker who controls the webhook could add privileged containers`, mend);
@@ -44,7 +44,7 @@ export const dedicatedNamespaces: Check = (facts) =>
       "warning",
       "security",
       `namespace ${namespace} has a group, but is not dedicated. An attacker who controls the webhook could use its Secrets and ServiceAccounts, and evict the pods of other namespaces`,
-      shell`kubectl label namespace ${namespace} ${DEDICATED_LABEL}=true --overwrite   (this limits all new pods there, so first allow what they need; see docs/tenants.md)`,
+      ADVICE.dedicateNamespace(namespace),
     );
   });
 

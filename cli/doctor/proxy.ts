@@ -2,7 +2,8 @@
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Pod } from "../../kube/types.ts";
-import { shell } from "../../model/shell.ts";
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 
@@ -40,7 +41,7 @@ export async function readProxy(kube: Kube): Promise<string | undefined> {
 }
 
 /** Returns a finding if redis-ha was not tested with `proxy`, a result of `readProxy` or `untestedNetworks`. */
-export function untestedProxy(proxy: string, mend: string): Finding[] {
+export function untestedProxy(proxy: string, mend: Advice): Finding[] {
   if (TESTED.some((mode) => proxy.endsWith(` ${mode}`))) return [];
   const message = `${proxy} leads connections to the master. redis-ha was not tested with it (docs/compatibility.md)`;
   return [finding("hint", "network", message, mend)];
@@ -65,6 +66,6 @@ export const proxies: Check = (facts) => {
   const [group] = facts.groups;
   if (group === undefined) return [];
   const ofPods = groupsOf(facts).flatMap(({ redis }) => redis.flatMap(({ pod }) => untestedNetworks(pod)));
-  const mend = shell`redis-ha switchover ${`${group.namespace}/${group.cluster}`}   (while a client writes, to see how long it waits)`;
+  const mend = ADVICE.rehearseHandover(`${group.namespace}/${group.cluster}`);
   return [...new Set([facts.proxy ?? [], ofPods].flat())].flatMap((network) => untestedProxy(network, mend));
 };

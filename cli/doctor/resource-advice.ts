@@ -1,9 +1,12 @@
 /** Doctor's checks of the memory and the CPU of a group's servers (docs/sizing.md). */
+
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { mebibytes } from "../../model/pod-remarks.ts";
 import { thousandths } from "../../model/quantity.ts";
-import { shell } from "../../model/shell.ts";
-import { type Check, type Finding, finding } from "./findings.ts";
-import { kubectlFor, type NewestPod, ofNewestPods, printedPodsOf, workloadOf } from "./group-pods.ts";
+import { type Check, type Facts, type Finding, finding } from "./findings.ts";
+import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
+import { placeOfOption } from "./option-place.ts";
 
 /**
  * The memory limit as a multiple of maxmemory. During a snapshot each changed page exists twice, so `advised` covers any
@@ -22,35 +25,34 @@ function amountOf({ pod, server }: NewestPod, side: Side, resource: "cpu" | "mem
   return quantity === undefined ? undefined : thousandths(quantity);
 }
 
-const setResources = ({ pod, server }: NewestPod, flags: string): string =>
-  `${kubectlFor(pod)} set resources ${workloadOf(pod)} ${shell`-c ${server?.name ?? "redis"}`} ${flags}`;
-
-function reserve(newest: NewestPod, bytes: number | undefined): string {
-  const size = bytes === undefined ? "SIZE" : `${Math.ceil(bytes / MIB)}Mi`;
-  return setResources(newest, `--requests=memory=${size} --limits=memory=${size}`);
-}
+const reserve = ({ workload, server }: NewestPod, bytes: number): Advice =>
+  ADVICE.reserveMemory(workload, server?.name ?? "redis", bytes);
 
 export const memory: Check = (facts) =>
   ofNewestPods(facts, (newest) => {
     const servers = printedPodsOf(facts, newest.group).filter((pod) => pod.memory !== undefined);
     const running = servers.find(({ name }) => name === newest.fact.name) ?? servers[0];
     // Without an answer of a server, its maxmemory is not known.
-    return running === undefined ? [] : memoryFindings(newest, running.memory?.maxmemoryBytes);
+    return running === undefined ? [] : memoryFindings(facts, newest, running.memory?.maxmemoryBytes);
   });
 
-function memoryFindings(newest: NewestPod, maxmemory: number | undefined): Finding[] {
+function memoryFindings(facts: Facts, newest: NewestPod, maxmemory: number | undefined): Finding[] {
   const { name } = newest.group;
   const [request, limit] = (["requests", "limits"] as const).map((side) => (amountOf(newest, side, "memory") ?? 0) / 1000) as [
     number,
     number,
   ];
-  const hint = (message: string, mend: string): Finding[] => [finding("hint", "memory", message, `${mend}   (docs/sizing.md)`)];
+  const hint = (message: string, mend: Advice): Finding[] => [finding("hint", "memory", message, mend)];
 
   if (maxmemory === undefined) {
-    const size = limit === 0 ? "SIZE" : `${Math.floor(limit / HEADROOM.advised / MIB)}mb`;
+    const size = Math.floor(limit / HEADROOM.advised / MIB);
+    // A maxmemory near the present data would stop the writes, or evict keys.
+    const hasRoom = printedPodsOf(facts, newest.group).every(({ memory }) => (memory?.usedBytes ?? 0) < size * MIB * TOLERANCE);
     return hint(
       `${name} has no maxmemory, so its data can grow until all its servers are killed for lack of memory`,
-      `add --maxmemory ${size} to the arguments of Redis${limit === 0 ? ", and set a memory limit of twice as much" : ""}`,
+      hasRoom
+        ? ADVICE.setServerOption(newest.workload, placeOfOption(facts, newest, "maxmemory"), "maxmemory", `${size}mb`)
+        : ADVICE.chooseMaxmemory(),
     );
   }
   const advised = maxmemory * HEADROOM.advised;
@@ -62,7 +64,7 @@ function memoryFindings(newest: NewestPod, maxmemory: number | undefined): Findi
         limit < maxmemory * HEADROOM.risky ? "warning" : "hint",
         "memory",
         `${name} has maxmemory ${mebibytes(maxmemory)} under a memory limit of ${mebibytes(limit)}. A full server needs up to twice its maxmemory while it saves or copies its data, and is killed at the limit`,
-        `${reserve(newest, advised)}   (or lower maxmemory; docs/sizing.md)`,
+        reserve(newest, advised),
       ),
     ];
   if (request < advised * TOLERANCE)
@@ -86,10 +88,10 @@ export const cpu: Check = (facts) =>
           limit < ONE_CORE ? "warning" : "hint",
           "cpu",
           `${name} has a CPU limit of ${limit}m. A throttled server answers late, and can be taken for dead`,
-          "remove resources.limits.cpu from the Redis container and from the pod, and keep the request   (docs/sizing.md)",
+          ADVICE.removeCpuLimit(),
         ),
       ];
     if (amountOf(newest, "requests", "cpu")) return [];
     const message = `${name} has no CPU request, so on a busy node its servers get almost no CPU time`;
-    return [finding("hint", "cpu", message, `${setResources(newest, "--requests=cpu=500m")}   (docs/sizing.md)`)];
+    return [finding("hint", "cpu", message, ADVICE.requestCpu(newest.workload, newest.server?.name ?? "redis"))];
   });

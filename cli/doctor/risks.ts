@@ -2,37 +2,40 @@
 
 import { areCostly, selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, budgetName, LABEL } from "../../model/names.ts";
 import { awaitsGrant } from "../../model/pool.ts";
 import { minReplicasFor } from "../../model/settings.ts";
-import { shell } from "../../model/shell.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
-import {
-  annotate,
-  type GroupPods,
-  groupsOf,
-  grow,
-  kubectlFor,
-  type NewestPod,
-  ofNewestPods,
-  scale,
-  workloadOf,
-} from "./group-pods.ts";
+import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
+import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
+import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const sizes: Check = (facts) => {
   const judged = new Set(facts.groups.flatMap(({ namespace, cluster, survival }) => (survival ? `${namespace}/${cluster}` : [])));
-  return groupsOf(facts).flatMap((group) => shape(group, judged.has(group.name)));
+  return groupsOf(facts).flatMap((group) => whileWaiting(awaitedSize(facts, group), shape(facts, group, judged.has(group.name))));
 };
+
+/** What to wait for while the group has other pods than its workloads ask for. */
+function awaitedSize(facts: Facts, group: GroupPods): string | undefined {
+  const pods = new Set([...group.redis.map(({ pod }) => pod), ...group.sentinels]);
+  const isResizing = [...Map.groupBy(pods, (pod) => ownerOf(facts, pod))].some(([owner, own]) => {
+    const willGrow = own.length === 1 && own[0]?.metadata?.annotations?.[ANNOTATION.replicas] !== undefined;
+    return owner?.spec?.replicas !== own.length || willGrow;
+  });
+  return isResizing ? awaitedBy(statusOf(facts, group)) : undefined;
+}
 
 export const volumes: Check = (facts) => groupsOf(facts).flatMap((group) => [...noVolumes(group), ...sharedClaim(group)]);
 
 export const ownPasswords: Check = (facts) => {
   const groups = groupsOf(facts);
   const neighbours = groupsOf({ pods: facts.neighbours ?? [] });
-  return [...ofNewestPods(facts, noPassword), ...sharedPasswords(groups, neighbours)];
+  return [...ofNewestPods(facts, (newest) => noPassword(facts, newest)), ...sharedPasswords(groups, neighbours)];
 };
 
-export const writeSettings: Check = (facts) => ofNewestPods(facts, minReplicas);
+export const writeSettings: Check = (facts) =>
+  ofNewestPods(facts, (newest) => whileWaiting(awaitedSize(facts, newest.group), minReplicas(newest)));
 
 export const imageTags: Check = (facts) => ofNewestPods(facts, floatingImage);
 
@@ -58,26 +61,30 @@ function sharedPasswords(checked: readonly GroupPods[], neighbours: readonly Gro
             "warning",
             "data",
             `${names.join(" and ")} use the same password (Secret ${secret}). If a pod address is reused, a server could replicate from the other group's master and lose its data`,
-            `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`,
+            ADVICE.useOwnSecret(),
           ),
         ],
   );
 }
 
 /** @param isJudged the handlers have judged the places of the pods (survival-check.ts) */
-function shape({ name, redis, sentinels }: GroupPods, isJudged: boolean): Finding[] {
+function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isJudged: boolean): Finding[] {
   const [some, count] = [redis[0]?.pod, sentinels.length];
+  const [workload, ofSentinels] = [advisedWorkload(facts, some), advisedWorkload(facts, sentinels[0])];
+  // Unlike a scaling, the annotation outlasts the next apply.
+  const grow =
+    some?.metadata?.annotations?.[ANNOTATION.replicas] === undefined ? ADVICE.growToThree(workload) : ADVICE.scale(workload, 3);
   const nodes = new Set(redis.map(({ fact }) => fact.node));
   const found: Finding[] = [];
   if (redis.length === 1)
-    found.push(finding("warning", "data", `${name} has only one Redis pod, so no replica can take over`, grow(some)));
+    found.push(finding("warning", "data", `${name} has only one Redis pod, so no replica can take over`, grow));
   if (redis.length > 1 && nodes.size === 1 && !isJudged)
     found.push(
       finding(
         "warning",
         "data",
         `all ${redis.length} pods of ${name} are on node ${[...nodes][0] ?? "?"}. If the node fails, all of them fail`,
-        `${annotate(some, ANNOTATION.spread, "require")}   (then a pod stays Pending until another node has room; use at least two nodes)`,
+        ADVICE.requireSpread(workload),
       ),
     );
   if (count > 0 && count < 3)
@@ -86,7 +93,7 @@ function shape({ name, redis, sentinels }: GroupPods, isJudged: boolean): Findin
         "warning",
         "quorum",
         `${name} has ${count} sentinels. If one fails, no master can be elected`,
-        `${scale(sentinels[0], 3)}   (use three)`,
+        count === 1 && sentinels[0] === some ? grow : ADVICE.scale(ofSentinels, 3),
       ),
     );
   else if (count % 2 === 0 && count > 0)
@@ -95,7 +102,7 @@ function shape({ name, redis, sentinels }: GroupPods, isJudged: boolean): Findin
         "hint",
         "quorum",
         `${name} has ${count} sentinels. ${count - 1} sentinels tolerate as many failures`,
-        scale(sentinels[0], count - 1),
+        ADVICE.scale(ofSentinels, count - 1),
       ),
     );
   if (redis.length > 1 && sentinels.some((pod) => redis.every((one) => one.pod !== pod)))
@@ -104,7 +111,7 @@ function shape({ name, redis, sentinels }: GroupPods, isJudged: boolean): Findin
         "hint",
         "data",
         `${name} has sentinels in separate pods. If a network failure separates the master and enough replicas from them, the writes that this master takes meanwhile are lost`,
-        "run a sentinel in each Redis pod, as in manifests/examples/quickstart.yaml; docs/promise.md says what can be lost",
+        ADVICE.useSidecarSentinels(),
       ),
     );
   return found;
@@ -117,7 +124,7 @@ function noVolumes({ name, redis }: GroupPods): Finding[] {
       "hint",
       "data",
       `${name} has no volumes: when all pods end at once, all data is gone`,
-      "nothing for a cache; otherwise use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml",
+      ADVICE.useVolumesUnlessCache(),
     ),
   ];
 }
@@ -134,19 +141,20 @@ function sharedClaim({ name, redis }: GroupPods): Finding[] {
   const shared = claims.find((claim, index) => claims.indexOf(claim) < index);
   if (shared === undefined) return [];
   const message = `several pods of ${name} use the PersistentVolumeClaim ${shared}, and can overwrite each other's files`;
-  return [
-    finding("warning", "data", message, "use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml"),
-  ];
+  return [finding("warning", "data", message, ADVICE.useClaimTemplates())];
 }
 
-function noPassword({ group: { name }, fact }: NewestPod): Finding[] {
-  if (fact.settings.auth.kind !== "none") return [];
+function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
+  const { name } = group;
+  const answers = printedPodsOf(facts, group).flatMap(({ hasPassword }) => hasPassword ?? []);
+  const isOpen = answers.length > 0 ? answers.includes(false) : fact.settings.auth.kind === "none";
+  if (!isOpen) return [];
   return [
     finding(
       "warning",
       "data",
       `${name} has no password. Every client in the network can write, and if a pod address is reused, another server could replicate from it`,
-      'a roll-out cannot add a password to a running group; see docs/annotations.md, "The password"',
+      ADVICE.readAboutAddingPassword(),
     ),
   ];
 }
@@ -163,7 +171,7 @@ function minReplicas(newest: NewestPod): Finding[] {
         "data",
         `${name} has min-replicas-to-write ${minReplicasToWrite}, too few for ${redis.length} pods: a master that is cut off with ` +
           `${minReplicasToWrite === 0 ? "no replica" : `${minReplicasToWrite} of its replicas`} takes writes that will be lost`,
-        annotate(newest.pod, ANNOTATION.minReplicasToWrite, String(needed)),
+        ADVICE.setMinReplicas(newest.workload, needed),
       ),
     );
   if (minReplicasToWrite !== undefined && minReplicasToWrite >= redis.length && redis.length > 0)
@@ -172,13 +180,13 @@ function minReplicas(newest: NewestPod): Finding[] {
         "broken",
         "data",
         `${name} requires ${minReplicasToWrite} replicas for a write, and has ${redis.length - 1}: the master refuses all writes`,
-        annotate(newest.pod, ANNOTATION.minReplicasToWrite, String(needed)),
+        ADVICE.setMinReplicas(newest.workload, needed),
       ),
     );
   return found;
 }
 
-function floatingImage({ group: { name }, pod, server }: NewestPod): Finding[] {
+function floatingImage({ group: { name }, workload, server }: NewestPod): Finding[] {
   const image = server?.image ?? "";
   if (/[:@]/.test(image.split("/").at(-1) ?? "") && !image.endsWith(":latest")) return [];
   return [
@@ -186,12 +194,13 @@ function floatingImage({ group: { name }, pod, server }: NewestPod): Finding[] {
       "warning",
       "data",
       `${name} runs ${image}: a pod that restarts may get another server version, and an older version cannot read the data of a newer one`,
-      `${kubectlFor(pod)} set image ${workloadOf(pod)} ${shell`${server?.name ?? "redis"}=${image.replace(/:latest$/, "")}:VERSION`}`,
+      ADVICE.pinServerImage(workload, server?.name ?? "redis", image.replace(/:latest$/, "")),
     ),
   ];
 }
 
-function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }: Facts): Finding[] {
+function disruption({ name, namespace, cluster, redis }: GroupPods, facts: Facts): Finding[] {
+  const { budgets } = facts;
   if (budgets === undefined) return [];
   // For speed, first drop the PodDisruptionBudgets that select another group. A namespace can have many of them.
   const near = budgets.filter(
@@ -200,7 +209,7 @@ function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }:
   const selectors = near.map(({ selector }) => selector);
   if (areCostly(selectors, redis.length)) {
     const message = `${name}: the selectors of the PodDisruptionBudgets are too long to check`;
-    return [finding("warning", "disruption", message, shell`kubectl -n ${namespace} get poddisruptionbudgets`)];
+    return [finding("warning", "disruption", message, ADVICE.seeBudgets(namespace))];
   }
   const over = (pod: Pod): string[] =>
     near.filter((one) => one.selector !== undefined && selects(one.selector, pod.metadata?.labels ?? {})).map((one) => one.name);
@@ -215,17 +224,22 @@ function disruption({ name, namespace, cluster, redis }: GroupPods, { budgets }:
         "broken",
         "disruption",
         `${name}: the PodDisruptionBudgets ${twice.join(" and ")} select the same pods: Kubernetes refuses every eviction, so no drain ends. Keep only ${kept}`,
-        `${kubectlFor(some)} delete poddisruptionbudget ${twice.flatMap((one) => (one === kept ? [] : shell`${one}`)).join(" ")}`,
+        ADVICE.deleteBudgets(
+          namespace,
+          twice.filter((one) => one !== kept),
+        ),
       ),
     ];
   }
   if (redis.length < 2 || redis.some(({ pod }) => over(pod).length > 0)) return [];
-  return [
+  // The handlers make the budget a moment after the second pod.
+  const isDue = some?.metadata?.annotations?.[ANNOTATION.disruptionBudget] === undefined;
+  return whileWaiting(isDue ? awaitedBy(statusOf(facts, { namespace, cluster })) : undefined, [
     finding(
       "hint",
       "disruption",
       `${name} has no PodDisruptionBudget: two drains at once may take two of its pods`,
-      `${annotate(some, ANNOTATION.disruptionBudget, "1")}   (redis-ha makes one), or make your own`,
+      ADVICE.addBudget(advisedWorkload(facts, some)),
     ),
-  ];
+  ]);
 }

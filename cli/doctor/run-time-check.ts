@@ -1,7 +1,12 @@
 /** This check of `redis-ha doctor` prints the lines that make settings and users last that only the servers' memory has. Pure. */
-import { ANNOTATION } from "../../model/names.ts";
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { MIB } from "../../model/pod-remarks.ts";
 import { listed } from "../../model/short.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
+import { ofNewestPods } from "./group-pods.ts";
+import { placeOfOption } from "./option-place.ts";
+import { statusOf } from "./passing.ts";
 
 export const runTimeChanges: Check = ({ groups }) =>
   groups.flatMap(({ namespace, cluster, runTime }) => [
@@ -17,7 +22,7 @@ function ofSettings(group: string, lines: readonly string[]): Finding[] {
       "warning",
       "run-time",
       `${group} has settings from its plain Redis that the manifest lacks. They end when all pods restart at once, or with a roll-out that changes the configuration or the server's version`,
-      `add to the container's args: ${options.join(", ")}   (or to its configuration file, one a line: ${lines.join("; ")})`,
+      ADVICE.keepCarriedSettings(options, lines),
     ),
   ];
 }
@@ -29,7 +34,27 @@ function ofUsers(group: string, names: readonly string[]): Finding[] {
       "hint",
       "run-time",
       `${group} has users that were made with ACL SETUSER: ${listed(names)}. redis-ha restores them after a restart, but neither a backup nor your manifest has them`,
-      `nothing if a program makes them again; otherwise put their lines of ACL LIST into a Secret, and name it in the annotation ${ANNOTATION.usersFrom} (docs/password.md)`,
+      ADVICE.keepUsers(),
     ),
   ];
 }
+
+const sizeText = (bytes: number): string => (bytes > 0 && bytes % MIB === 0 ? `${bytes / MIB}mb` : String(bytes));
+
+/** Asks the newest pod, because it has the present manifest. */
+export const runTimeMaxmemory: Check = (facts) =>
+  ofNewestPods(facts, (newest) => {
+    const { pods = [], runTime } = statusOf(facts, newest.group) ?? {};
+    const { memory, configuredMaxmemoryBytes: configured } = pods.find(({ name }) => name === newest.fact.name) ?? {};
+    const running = memory?.maxmemoryBytes ?? 0;
+    const isCarried = runTime?.settings.some((line) => line.startsWith("maxmemory ")) === true;
+    if (memory === undefined || configured === undefined || configured === running || isCarried) return [];
+    const message = `${newest.group.name} has maxmemory ${sizeText(running)} only in memory. When all pods restart at once, or a roll-out changes the configuration, it is ${sizeText(configured)} again`;
+    const mend = ADVICE.setServerOption(
+      newest.workload,
+      placeOfOption(facts, newest, "maxmemory"),
+      "maxmemory",
+      sizeText(running),
+    );
+    return [finding("warning", "run-time", message, mend)];
+  });

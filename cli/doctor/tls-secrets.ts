@@ -4,11 +4,12 @@ import { podFact } from "../../handlers/watch/pod-fact.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Secret } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, masterServiceName, tlsHostNames } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import type { Target } from "../target.ts";
 import { duration } from "../terminal.ts";
 import type { Check, Finding, TlsSecretSeen } from "./findings.ts";
+import { finding } from "./findings.ts";
 
 /** Warn 3 days before a certificate expires, so that a warning on Friday evening can wait until Monday. */
 const SOON_MS = 3 * 86_400_000;
@@ -58,12 +59,12 @@ export async function readTlsSecrets(
 export const groupCertificates: Check = ({ tlsSecrets, now }) =>
   tlsSecrets.flatMap(({ namespace, cluster, secret, service, data }): Finding[] => {
     const subject = `${namespace}/${cluster}: Secret ${secret}`;
-    const mend = shell`kubectl -n ${namespace} describe certificate   (cert-manager), or put the right files into it: docs/tls.md`;
-    const finding = (level: Finding["level"], message: string): Finding => ({ level, check: "tls", message, mend });
+    const mend = ADVICE.inspectCertificate(namespace);
+    const about = (level: Finding["level"], message: string): Finding => finding(level, "tls", message, mend);
     if (data === undefined)
-      return [finding("broken", `${subject} does not exist. No pod can start, and redis-ha cannot connect to running pods`)];
+      return [about("broken", `${subject} does not exist. No pod can start, and redis-ha cannot connect to running pods`)];
     const { usable, problems } = inspectGroupCertificate(data, tlsHostNames(namespace, service), now);
-    if (problems.length > 0) return problems.map((problem) => finding("broken", `${subject} ${problem}`));
+    if (problems.length > 0) return problems.map((problem) => about("broken", `${subject} ${problem}`));
     const leftMs = (usable?.until ?? 0) - now;
-    return leftMs < SOON_MS ? [finding("warning", `${subject} has a certificate that expires in ${duration(leftMs)}`)] : [];
+    return leftMs < SOON_MS ? [about("warning", `${subject} has a certificate that expires in ${duration(leftMs)}`)] : [];
   });

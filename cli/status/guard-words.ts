@@ -1,55 +1,50 @@
 /** Says in words whether the guard of a pod is armed, and why not (docs/guard.md). For `status` and `doctor`. */
-import { ANNOTATION, GUARD_PORT } from "../../model/names.ts";
+
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ANNOTATION } from "../../model/names.ts";
 import { listed } from "../../model/short.ts";
 import type { GuardStatus } from "../../model/status.ts";
 import type { PrintedPod } from "./printed.ts";
 
 export interface Unarmed {
   readonly pods: string;
+  readonly state: GuardStatus["state"];
   readonly why: string;
-  readonly help: string;
+  readonly help: Advice;
 }
 
 /** @param others how many other pods of the group have a sentinel */
-function wordsOf({ state, connected, peers }: GuardStatus, others: number): readonly [why: string, help: string] {
+function wordsOf({ state, connected, peers }: GuardStatus, others: number): readonly [why: string, help: Advice] {
   switch (state) {
     case "disabled":
-      return [
-        `${ANNOTATION.guard}, ${ANNOTATION.downAfter} or ${ANNOTATION.sentinel} switches it off`,
-        `give each pod a sentinel, and set ${ANNOTATION.guard} to enabled`,
-      ];
+      return [`${ANNOTATION.guard}, ${ANNOTATION.downAfter} or ${ANNOTATION.sentinel} switches it off`, ADVICE.enableGuard()];
     case "no-master":
-      return ["the pod's sentinel watches no master", "wait until the group has a master"];
+      return ["the pod's sentinel watches no master", ADVICE.waitForMaster()];
     case "no-answer":
-      return ["the pod's Redis or sentinel does not answer it", "read the logs of both containers, and check maxclients"];
+      return ["the pod's Redis or sentinel does not answer it", ADVICE.readGuardLogs()];
     case "few-peers":
       if (peers < others && others >= 2)
-        return [
-          `it has found ${peers} of the ${others} other pods so far`,
-          "wait until all pods run, and then up to 30 s. If it stays, check that the pods can use the cluster's DNS",
-        ];
+        return [`it has found ${peers} of the ${others} other pods so far`, ADVICE.waitForGuards()];
       return [
         `it knows ${peers} other ${peers === 1 ? "pod" : "pods"}, which is too few for a majority`,
-        "run at least three pods, and more pods than the quorum",
+        ADVICE.addPodsForGuard(),
       ];
     case "many-peers":
-      return [`the group has more than ${peers + 1} sentinels`, "run fewer pods"];
+      return [`the group has more than ${peers + 1} sentinels`, ADVICE.runFewerPods()];
     case "settings":
       return [
         "quorum or min-replicas-to-write is too low to prevent two masters",
-        `remove ${ANNOTATION.quorum} and ${ANNOTATION.minReplicasToWrite}`,
+        ADVICE.waitFor("redis-ha to adapt both to the number of pods"),
       ];
     case "unconnected":
-      return [
-        `it is connected to ${connected} of ${peers} other guards`,
-        `if all pods run and have a guard, allow port ${GUARD_PORT} between them`,
-      ];
+      return [`it is connected to ${connected} of ${peers} other guards`, ADVICE.openGuardPort()];
     case "proxied":
-      return ["a proxy is between the guards", `exclude port ${GUARD_PORT} from the service mesh`];
+      return ["a proxy is between the guards", ADVICE.excludeGuardFromMesh()];
     case "starting":
-      return ["it is starting", "wait a few seconds"];
+      return ["it is starting", ADVICE.waitFor("the guard to start")];
     default:
-      return [state, "use the redis-ha command of the installed version"];
+      return [state, ADVICE.useInstalledProgram()];
   }
 }
 
@@ -59,7 +54,7 @@ export function unarmedGuards(pods: readonly PrintedPod[]): Unarmed[] {
   const each = pods.flatMap(({ name, guard }) => {
     if (guard === undefined || guard.state === "armed") return [];
     const [why, help] = wordsOf(guard, others);
-    return [{ pods: name, why, help }];
+    return [{ pods: name, state: guard.state, why, help }];
   });
   return each
     .filter((one, at) => each.findIndex(({ why }) => why === one.why) === at)

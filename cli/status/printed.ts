@@ -10,6 +10,7 @@ import type {
   GuardStatus,
   MemoryStatus,
   Note,
+  Passing,
   RestoreStatus,
   RunTimeStatus,
 } from "../../model/status.ts";
@@ -39,6 +40,9 @@ export interface PrintedPod {
   readonly memory?: MemoryStatus | undefined;
   /** the server's product and version, such as `valkey 8.1.4`; absent: not known */
   readonly version?: string | undefined;
+  /** as in `RedisStatus`; absent: not known */
+  readonly configuredMaxmemoryBytes?: number | undefined;
+  readonly hasPassword?: boolean | undefined;
   /** the setting `appendonly`; absent: not known */
   readonly appendOnly?: boolean | undefined;
   /** false: the server has neither save points nor an append-only file */
@@ -79,6 +83,8 @@ export interface PrintedGroup {
   readonly writes?: Writes | undefined;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended | undefined;
+  /** absent: the group is calm, or its state does not pass by itself */
+  readonly passing?: Passing | undefined;
   readonly halted: string | undefined;
   /** current problems, in the order in which the handlers found them */
   readonly notices: readonly Pick<Note, "reason" | "message">[];

@@ -1,10 +1,10 @@
 /** Formats the status of groups as lines of text. Pure. */
 
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NAMES_A_CAUSE, withHelp } from "../../model/causes.ts";
 import { memoryText } from "../../model/pod-remarks.ts";
 import { levelOf, REASON } from "../../model/reasons.ts";
 import { keepsMasterless } from "../../model/restore.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { isBehind } from "../../model/status.ts";
 import { meaningOf } from "../../model/step-meanings.ts";
@@ -29,7 +29,7 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
     group.namespace,
     group.cluster,
     stateText(group, colors),
-    group.master ?? NONE,
+    group.master ?? group.passing?.lateMaster ?? NONE,
     `${group.replicas.attached}/${group.replicas.all}`,
     group.sentinels === undefined ? NONE : `${group.sentinels.answering}/${group.sentinels.known}`,
     group.masterSince === undefined ? NONE : duration(now - Date.parse(group.masterSince)),
@@ -98,8 +98,9 @@ function masterLines(group: PrintedGroup, now: number): string[] {
       ? ""
       : ` since ${group.masterSince} (${duration(now - Date.parse(group.masterSince))}, ${group.masterReason ?? "?"})`;
   const leads = group.leadsTo.length === 0 ? "none" : group.leadsTo.join(", ");
+  const late = group.passing?.lateMaster;
   const route = [
-    `  master   ${group.master ?? "none"}${group.master === undefined ? "" : since}`,
+    `  master   ${group.master ?? (late === undefined ? "none" : `${late}, whose answer is late`)}${group.master === undefined ? "" : since}`,
     `  Service  ${group.service === "" ? "none yet" : `${group.service} → ${leads}`}`,
   ];
   return [
@@ -214,29 +215,25 @@ function problemLines(group: PrintedGroup, colors: Colors): string[] {
 /** Suggests the user's next step for a group, if there is one: a command or a short instruction. The code is pure. */
 function nextStep(group: PrintedGroup): string | undefined {
   const name = `${group.namespace}/${group.cluster}`;
-  if (group.halted?.startsWith(REASON.HaltedSecretMissing))
-    return "put the Secret back, as docs/runbooks.md says under HaltedSecretMissing";
-  if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return "correct the annotation that the message names";
-  if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return "give the group a Service, as the message above says";
-  if (group.halted?.startsWith(REASON.HaltedTlsSuspended)) return "check the TLS Secrets and the pods with TLS in this namespace";
-  if (group.halted?.startsWith(REASON.HaltedFilesDamaged)) return "repair the files with the command in the message above";
+  if (group.halted?.startsWith(REASON.HaltedSecretMissing)) return ADVICE.readAboutMissingSecret().text;
+  if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return ADVICE.readAboutInvalidSettings().text;
+  if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return ADVICE.readAboutMissingService().text;
+  if (group.halted?.startsWith(REASON.HaltedTlsSuspended)) return ADVICE.checkTlsSecrets().text;
+  if (group.halted?.startsWith(REASON.HaltedFilesDamaged)) return ADVICE.readAboutDamagedFiles().text;
   if ([REASON.HaltedSourcesDiffer, REASON.HaltedSourceEmptied].some((reason) => group.halted?.startsWith(reason)))
-    return "choose the data with one of the commands in the message above";
-  if (group.halted?.startsWith(REASON.HaltedArchiveRefused))
-    return shell`see what is restorable: redis-ha archive ${name} --verify; then follow docs/runbooks.md under HaltedArchiveRefused`;
+    return ADVICE.readAboutSources().text;
+  if (group.halted?.startsWith(REASON.HaltedArchiveRefused)) return ADVICE.verifyArchive(name).text;
   return group.intended === undefined ? repair(group, name) : refusalOf(group.writes)?.help;
 }
 
 function repair(group: PrintedGroup, name: string): string | undefined {
-  if (group.source === "kubernetes") return "redis-ha doctor";
+  if (group.source === "kubernetes") return ADVICE.runDoctor().text;
   const has = (reason: string): boolean => group.notices.some((notice) => notice.reason === reason);
-  if (group.state === "halted")
-    return shell`bring back missing pods, or choose a master: redis-ha promote ${name} ${group.freshest ?? "POD"} (it shows first what would be lost)`;
-  if (has(REASON.QuorumLost))
-    return shell`start the missing sentinels: kubectl -n ${group.namespace} get pods -l redis-ha.io/has-sentinel=true`;
-  if (group.pods.length === 0)
-    return shell`find out why the workload gets no pods: kubectl -n ${group.namespace} get events --field-selector reason=FailedCreate`;
-  if (group.state === "masterless" || group.state === "waiting")
-    return shell`redis-ha status ${name} --watch; if this state lasts, kubectl -n ${group.namespace} events --types=Warning`;
+  if (group.state === "halted") return ADVICE.promoteByHand(name, group.freshest ?? "POD").text;
+  if (has(REASON.QuorumLost)) return ADVICE.findMissingSentinels(group.namespace).text;
+  if (group.pods.length === 0) return ADVICE.findRefusals(group.namespace).text;
+  if (group.passing !== undefined && group.state !== "ok")
+    return refusalOf(group.writes)?.help ?? ADVICE.waitFor(group.passing.waitsFor).text;
+  if (group.state === "masterless" || group.state === "waiting") return ADVICE.watchThenSeeWarnings(group).text;
   return refusalOf(group.writes)?.help;
 }

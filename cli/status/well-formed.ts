@@ -31,6 +31,7 @@ const server = object(
     names: text,
     memory,
     version: name,
+    configuredMaxmemoryBytes: number,
   },
 );
 const guard = object({ state: name, connected: number, peers: number, pauses: number });
@@ -89,6 +90,7 @@ const GROUP = Compile(
       announcement: object({ by: name, why: text }),
       runTime: object({ settings: list(text), users: list(text) }),
       writes: object({ accepted: { type: "boolean" } }, { cause: name, message: text, help: text }),
+      passing: object({ waitsFor: text }, { lateMaster: name }),
       intended: object({ condition: name, progress: text }),
       record: object({ pod: text, since: text, reason: name }),
     },

@@ -36,3 +36,9 @@ export function unknownKinds(lines: readonly unknown[]): string[] {
   }
   return [...kinds];
 }
+
+/** Whether a client can use the server without a login. */
+export function isOpenToAll(lines: readonly unknown[]): boolean {
+  const rules = String(lines.find((line) => typeof line === "string" && line.startsWith(`user ${DEFAULT_USER} `))).split(" ");
+  return rules.includes("on") && rules.includes("nopass");
+}

@@ -16,7 +16,7 @@ import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { type Declarations, parseDeclarations } from "../../model/start-checksums.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import type { Link } from "../redis/link.ts";
-import { parseUsers, unknownKinds } from "./acl-list.ts";
+import { isOpenToAll, parseUsers, unknownKinds } from "./acl-list.ts";
 import { COMMAND_COUNTS, runTimeChanges } from "./command-counts.ts";
 import { isRefusal } from "./refusal.ts";
 
@@ -124,8 +124,15 @@ export class UsersReader {
     const before = typeof this.#fact === "object" ? this.#fact : undefined;
     const changed = new Set(before === undefined ? [] : userChanges(users, before.rules).map(({ name }) => name));
     const kinds = Array.isArray(list) ? unknownKinds(list) : [];
+    const isOpen = Array.isArray(list) && isOpenToAll(list);
     this.#isOutdated = false;
-    if (changed.size === 0 && this.#sent.length === 0 && kinds.join() === before?.unknownKinds.join()) return;
+    if (
+      changed.size === 0 &&
+      isOpen === before?.isOpen &&
+      this.#sent.length === 0 &&
+      kinds.join() === before?.unknownKinds.join()
+    )
+      return;
     // ACL SAVE usually follows a change at once.
     if (changed.size > 0) this.#countedAt = Number.NEGATIVE_INFINITY;
     // A third login comes from a client that has changed the user after redis-ha.
@@ -141,6 +148,7 @@ export class UsersReader {
       isSaved: before?.isSaved === true,
       declarations: before?.declarations ?? declarations,
       unknownKinds: kinds,
+      isOpen,
       settled: new Map(settled.slice(-MAX_USERS.count)),
     };
     this.#bytes = sizeOf([[...users], [...this.#fact.settled], [...(this.#fact.declarations?.lines ?? [])]]);

@@ -1,4 +1,6 @@
 /** Reports what the group would not survive, and evicts a pod whose replacement would make the group safer. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { withHelp } from "../../model/causes.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { masterMayBeChanging } from "../../model/members.ts";
@@ -11,6 +13,7 @@ import { SPREAD } from "../../model/timing.ts";
 import { helpfulMoves, type Layout, layoutOf, shortfall, works } from "./losses.ts";
 import { type Context, NOTHING, type Policy } from "./policy.ts";
 import { survivalOf } from "./survival.ts";
+import { unrestOf } from "./unrest.ts";
 
 /** With these warnings, a new pod may not get the data, or its copy may harm the master. */
 const UNSAFE: ReadonlySet<Reason> = new Set([
@@ -42,12 +45,13 @@ export const spread: Policy = (context) => {
   const seen = track(facts, layout, before);
   const settled = facts.at - seen.podsSince >= (isWhole(layout) && !isMixed(layout) ? SPREAD.calmMs : SPREAD.stuckMs);
   const { remedy, moving = false, asked, action } = confirmMove(facts, layout, seen) ?? nextMove(context, layout, seen, settled);
-  const survival = survivalOf(facts, layout, { settled, moving, remedy, notices });
+  const unrest = unrestOf(facts, layout, memory);
+  const survival = survivalOf(facts, layout, { unrest, settled, moving, remedy, notices });
   const told = settled && !moving ? noticeOf(survival) : before?.told;
   return {
     actions: facts.leading && action !== undefined ? [action] : [],
     notices: told === undefined ? [] : [told],
-    memory: { survival, spread: { ...seen, asked, told } },
+    memory: { survival, spread: { ...seen, asked, told, unrest } },
   };
 };
 
@@ -80,18 +84,17 @@ function confirmMove({ masterService }: GroupFacts, layout: Layout, { moves }: S
 
 function nextMove(context: Context, layout: Layout, { moves, movesSince, asked }: SpreadMemory, settled: boolean): Next {
   const { facts } = context;
-  if (!isWhole(layout)) return { remedy: "wait until all pods work: only then can one be moved" };
+  if (!isWhole(layout)) return { remedy: ADVICE.waitBeforeMove().text };
   if (moves.length === 0) return {};
-  const soon = { moving: true, remedy: "wait, because redis-ha is about to move a pod" };
+  const soon = { moving: true, remedy: ADVICE.waitForMove().text };
   const { times = [], tries = 0 } = facts.masterService?.moves ?? {};
   // The watch may show the record before it shows the eviction.
   if (Math.abs(facts.wallTime - (times[0] ?? 0)) < SPREAD.calmMs) return soon;
-  const whyNotNow = turnedOff(facts) ?? unrest(context, layout, settled) ?? backOff(facts);
+  const whyNotNow = turnedOff(facts) ?? otherWork(context, layout, settled) ?? backOff(facts);
   if (whyNotNow !== undefined) return { remedy: whyNotNow };
   if (!settled || facts.at - movesSince < SPREAD.calmMs) return soon;
   // Without a spare replica, the eviction itself would stop the writes.
-  if (layout.pods.filter(({ hasData }) => hasData).length - 2 < layout.replicas)
-    return { remedy: `lower ${ANNOTATION.minReplicasToWrite}, so that a replica can be moved` };
+  if (layout.pods.filter(({ hasData }) => hasData).length - 2 < layout.replicas) return { remedy: ADVICE.allowMove().text };
   const check = asked === moves ? facts.placement?.check : undefined;
   if (check !== undefined && "obstacle" in check) return { asked: moves, remedy: check.obstacle };
   const pod = layout.pods.find((one) => one.pod.uid === check?.uid)?.pod;
@@ -111,7 +114,7 @@ function turnedOff({ placement, members }: GroupFacts): string | undefined {
   return members.some(({ pod }) => pod.settings.spread === "none") ? `${byHand} ${ANNOTATION.spread} is none` : undefined;
 }
 
-function unrest({ facts, notices = [] }: Context, layout: Layout, settled: boolean): string | undefined {
+function otherWork({ facts, notices = [] }: Context, layout: Layout, settled: boolean): string | undefined {
   const { masterService: service, outsiders, failedCreate } = facts;
   const isAsked = service === undefined || Object.keys(service.requests).length > 0 || isRunning(service.restoration);
   const warning = notices.find(({ reason }) => UNSAFE.has(reason));
@@ -132,10 +135,8 @@ function backOff({ masterService, wallTime }: GroupFacts): string | undefined {
   const isWithin = (at: number | undefined, ms: number): boolean => at !== undefined && Math.abs(wallTime - at) < ms;
   const { first, factor, most } = SPREAD.backOffMs;
   const waitMs = Math.min(most, first * factor ** (tries - 1));
-  if (tries > 0 && isWithin(times[0], waitMs))
-    return `check the pods' affinity and spread constraints: an eviction brought no pod to a better place. The next try comes ${waitMs / 60_000} minutes after it`;
-  if (isWithin(times[SPREAD.limit.moves - 1], SPREAD.limit.withinMs))
-    return `find what keeps crowding the pods, such as an autoscaler: redis-ha pauses after ${SPREAD.limit.moves} moves`;
+  if (tries > 0 && isWithin(times[0], waitMs)) return ADVICE.checkAffinity(waitMs).text;
+  if (isWithin(times[SPREAD.limit.moves - 1], SPREAD.limit.withinMs)) return ADVICE.findCrowder(SPREAD.limit.moves).text;
   return undefined;
 }
 

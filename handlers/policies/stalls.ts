@@ -1,5 +1,6 @@
 /** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
 
+import { adviceForRefusal } from "../../model/advice/by-words.ts";
 import { type FailedCreate, type Obstacle, type PodProgress, type RepeatedMessage, withHelp } from "../../model/causes.ts";
 import { dataState } from "../../model/data-state.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
@@ -11,7 +12,7 @@ import { CAUSES } from "../../model/timing.ts";
 import { withValue } from "./limits.ts";
 import type { Context, Policy } from "./policy.ts";
 import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf } from "./progress.ts";
-import { helpFor, knownHelp, wordsOf } from "./what-helps.ts";
+import { helpFor, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
 const WAITS: ReadonlySet<Reason> = new Set([
@@ -67,10 +68,10 @@ const ofWait = (facts: GroupFacts, { reason, message }: Notice): RepeatedMessage
   seenAt: facts.at,
 });
 
-export const failedCreateMessage = ({ workload, message }: FailedCreate): string =>
+export const failedCreateMessage = ({ workload, message, help }: FailedCreate): string =>
   withHelp(
     `${workload} has made no progress for a minute, because its new pod is refused: FailedCreate: ${message}`,
-    knownHelp(message) ?? "change the pod template, or the rule that refuses it",
+    help ?? adviceForRefusal(message, undefined).text,
   );
 
 function ofFailedCreate({ failedCreate, members, wallTime, at }: GroupFacts): RepeatedMessage | undefined {

@@ -1,13 +1,13 @@
 /** Answers "what does this group survive now?". Status, doctor, page, metrics and Event all show this answer. Pure. */
+
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
-import { ANNOTATION } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
-import { listed } from "../../model/short.ts";
-import type { Risk, Survival } from "../../model/survival.ts";
-import { CAUSES } from "../../model/timing.ts";
-import { fatalLosses, type Lack, type Layout, workersOf, works } from "./losses.ts";
+import type { Risk, Survival, Unrest } from "../../model/survival.ts";
+import { fatalLosses, type Lack, type Layout, workersOf } from "./losses.ts";
+import { awaitedIn } from "./unrest.ts";
 
 /** With fewer nodes or zones, one of them has at least half of the votes. */
 const ENOUGH = 3;
@@ -15,12 +15,13 @@ const ENOUGH = 3;
 export interface Situation extends Pick<Survival, "settled" | "moving"> {
   /** what redis-ha does about crowded pods, or why it does nothing; absent: no move would help */
   readonly remedy: string | undefined;
+  readonly unrest: Unrest;
   /** the other notices of this round */
   readonly notices: readonly Notice[];
 }
 
-export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving, remedy, notices }: Situation): Survival {
-  const size = sizeRisks(facts, layout);
+export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving, remedy, notices, unrest }: Situation): Survival {
+  const size = sizeRisks(facts, layout, unrest);
   const [nodes, zones] = [placeRisks(facts, layout, "node", remedy), placeRisks(facts, layout, "zone", remedy)];
   const own = ownRisks(facts, layout);
   // Only the handlers move the Service.
@@ -28,13 +29,18 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
   const losesRoute = own.some(({ kind, name }) => kind === "handlers" && name === master?.node);
   const ofPods = [...size, ...(nodes.length > 0 ? nodes : zones)];
   const node = size.length + nodes.length === 0 && !losesRoute;
+  const awaited = settled ? unrest.step : awaitedIn(unrest);
+  const forNow = (risk: Risk): Risk => {
+    if (awaited !== undefined && risk.kind !== "cluster") return { ...risk, level: "info", help: ADVICE.waitFor(awaited).text };
+    return settled && !moving ? risk : { ...risk, level: "info" };
+  };
   return {
     node,
     ...(places(facts, layout, "zone") > 1 ? { zone: node && zones.length === 0 } : {}),
     settled,
     moving,
     risks: [
-      ...[...ofPods, ...own].map((risk): Risk => (settled && !moving ? risk : { ...risk, level: "info" })),
+      ...[...ofPods, ...own].map(forNow),
       ...(master?.lacksFile === true ? [fileRisk(master.pod)] : []),
       ...archiveRisks(notices),
     ],
@@ -54,32 +60,20 @@ function consequence(lack: Lack, { votes, replicas }: Layout): string {
   return `the master keeps ${replicas - lack.replicas} of the ${replicas} replicas that a write needs`;
 }
 
-function sizeRisks({ lost = [], wallTime }: GroupFacts, layout: Layout): Risk[] {
+function sizeRisks({ settings }: GroupFacts, layout: Layout, { broken }: Unrest): Risk[] {
   const [worst] = fatalLosses(layout, "pod");
   if (worst === undefined) return [];
   const message = `if one pod is lost, ${consequence(worst.lack, layout)}`;
-  // A Deployment replaces a lost pod, and a StatefulSet does not.
-  const down = [...layout.pods.filter((one) => !works(one)), ...lost.filter(({ pod }) => pod.ofStatefulSet)];
-  // The Warning Stalled reports a pod that takes longer to start.
-  const isStarting = ({ inSync, kill, restarts, nodeLost, createdAt }: PodFact): boolean =>
-    inSync !== true && kill === undefined && restarts === 0 && nodeLost === undefined && wallTime - createdAt < CAUSES.stallMs;
-  const isEnding = ({ terminating, nodeLost }: PodFact): boolean => terminating && nodeLost === undefined;
-  const broken = down.filter(({ pod }) => !isStarting(pod) && !isEnding(pod)).map(({ pod }) => pod.name);
-  if (broken.length > 0)
-    return [{ kind: "size", level: "warning", message, help: `repair or replace these pods: ${listed(broken)}` }];
-  if (down.length > 0) {
-    const help = `wait for the pods that start or end: ${listed(down.map(({ pod }) => pod.name))}`;
-    return [{ kind: "size", level: "info", message, help }];
-  }
-  return [{ kind: "size", level: "info", message, help: sizeHelp(worst.lack, layout) }];
+  if (broken.length > 0) return [{ kind: "size", level: "warning", message, help: ADVICE.repairPods(broken).text }];
+  return [{ kind: "size", level: "info", message, help: sizeHelp(worst.lack, layout, settings).text }];
 }
 
-function sizeHelp(lack: Lack, { pods, votes }: Layout): string {
+function sizeHelp(lack: Lack, { pods, votes }: Layout, { quorum, minReplicasToWrite }: GroupFacts["settings"]): Advice {
   const sentinels = pods.filter((one) => one.votes).length;
-  if (lack.data > 0) return `run ${ENOUGH} Redis pods`;
-  if (lack.votes > 0 && sentinels < ENOUGH) return `run ${ENOUGH} pods with a sentinel`;
-  if (lack.votes > 0) return `run ${votes + 1} pods with a sentinel, or lower ${ANNOTATION.quorum}`;
-  return lack.master > 0 ? "give a replica a priority above 0" : `add a replica, or lower ${ANNOTATION.minReplicasToWrite}`;
+  if (lack.data > 0) return ADVICE.runRedisPods(ENOUGH);
+  if (lack.votes > 0 && sentinels < ENOUGH) return ADVICE.runSentinels(ENOUGH, false);
+  if (lack.votes > 0) return ADVICE.runSentinels(votes + 1, quorum === votes);
+  return lack.master > 0 ? ADVICE.allowPromotion() : ADVICE.addReplica(minReplicasToWrite !== undefined);
 }
 
 /** Returns the worst node or zone, unless it is no worse than a single pod. */
@@ -91,19 +85,22 @@ function placeRisks(facts: GroupFacts, layout: Layout, kind: "node" | "zone", re
   const [ofPod] = fatalLosses(layout, "pod");
   if (ofPod !== undefined && lack.data <= ofPod.lack.data) return [];
   const message = `too many pods are ${kind === "node" ? "on" : "in"} the same ${kind}: if ${name} is lost, ${consequence(lack, layout)}`;
-  if (facts.nodes === undefined)
-    return [{ kind, name, level: "info", message, help: "delete a replica on that node while another node has room" }];
-  const more = `use ${ENOUGH} ${kind}s or more`;
+  if (facts.nodes === undefined) return [{ kind, name, level: "info", message, help: ADVICE.moveReplicaByHand().text }];
+  const more = ADVICE.useMorePlaces(ENOUGH, kind).text;
   if (count === 1) return [{ kind: "cluster", name, level: "info", message: "the cluster has only one node", help: more }];
   const isChosen = kind === "zone" && facts.settings.spread === "none";
   const level = (count >= ENOUGH || lack.data > 0) && !isChosen ? "warning" : "info";
-  return [{ kind, name, level, message, help: remedy ?? (level === "info" ? more : placeHelp(layout, kind)) }];
+  return [{ kind, name, level, message, help: remedy ?? (level === "info" ? more : placeHelp(facts, layout, kind).text) }];
 }
 
-function placeHelp({ pods }: Layout, kind: "node" | "zone"): string {
+function placeHelp({ nodes }: GroupFacts, { pods }: Layout, kind: "node" | "zone"): Advice {
+  const used = new Set(pods.map((one) => one[kind]));
+  const drained = [...(nodes?.values() ?? [])].find(
+    ({ name, zone, cordoned, ready }) => cordoned && ready && !used.has(kind === "node" ? name : zone),
+  );
+  if (drained !== undefined) return ADVICE.uncordon(drained.name);
   const isEven = pods.filter(({ votes }) => votes).length % 2 === 0;
-  const other = kind === "node" ? "another node" : "a node in another zone";
-  return `uncordon, repair or add ${other}${isEven && pods.length > ENOUGH ? ", or run an odd number of sentinels" : ""}`;
+  return ADVICE.provideNode(kind, isEven && pods.length > ENOUGH);
 }
 
 const WITHOUT = { handlers: "the Service follows no failover", webhook: "no pod of a group can be created" } as const;
@@ -115,8 +112,8 @@ function ownRisks(facts: GroupFacts, layout: Layout): Risk[] {
     const [name, ...others] = own[kind].nodes;
     if (name === undefined || others.some((node) => node !== name)) return [];
     const message = `redis-ha runs its ${kind} only on node ${name}: if it is lost, ${WITHOUT[kind]} until a new pod runs`;
-    if (others.length === 0) return [{ kind, name, level: "info", message, help: "run redis-ha with 2 replicas" }];
-    const help = shell`kubectl -n ${own.namespace} rollout restart deployment ${own[kind].deployment}`;
+    if (others.length === 0) return [{ kind, name, level: "info", message, help: ADVICE.runTwoOwnReplicas().text }];
+    const help = ADVICE.spreadOwnPods(own.namespace, own[kind].deployment).text;
     return [{ kind, name, level: count >= ENOUGH ? "warning" : "info", message, help }];
   });
 }
@@ -126,7 +123,7 @@ const fileRisk = ({ name }: PodFact): Risk => ({
   name,
   level: "info",
   message: `the master ${name} has no complete append-only file yet: if all pods crash now, the newest writes can be lost`,
-  help: "wait until it has written that file",
+  help: ADVICE.waitForFile().text,
 });
 
 const archiveRisks = (notices: readonly Notice[]): Risk[] =>
@@ -136,5 +133,5 @@ const archiveRisks = (notices: readonly Notice[]): Risk[] =>
       kind: "archive",
       level: "warning",
       message: "the archive does not record: if all pods are lost, it cannot bring the newest writes back",
-      help: `remove the cause that the warning ${reason} names`,
+      help: ADVICE.readWarning(reason).text,
     }));

@@ -13,6 +13,7 @@ import type { GroupView } from "../group/source.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
 import { intendedOf } from "./intended.ts";
 import { lagOf } from "./member-status.ts";
+import { passingOf, waitingForReplicas } from "./passing.ts";
 import { writesOf } from "./writes.ts";
 
 /** The parts of a group's view that its status needs. */
@@ -53,10 +54,12 @@ export function groupSummary(seen: Seen): GroupSummary {
   const survival = isBlocked(seen) ? undefined : seen.plan?.memory.survival;
   // The facts of a blocked group are old, and a halt needs a person whatever else goes on.
   const intended = isHalted(seen, facts, found) ? undefined : intendedOf(facts, seen.plan, seen.workloadsWant);
-  const writes = isBlocked(seen) ? undefined : writesOf(facts, seen.plan, intended);
+  const passing = isHalted(seen, facts, found) ? undefined : passingOf(facts, seen.plan, found);
+  const isLate = passing?.lateMaster !== undefined;
+  const writes = isBlocked(seen) || isLate ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended), passing);
   return {
     ...group,
-    state: stateOf(seen, facts, found, writes),
+    state: isLate ? "degraded" : stateOf(seen, facts, found, writes),
     readAt: facts.at,
     ...masterOf(facts, found),
     redis: {
@@ -75,6 +78,7 @@ export function groupSummary(seen: Seen): GroupSummary {
     ...(survival === undefined ? {} : { survival }),
     ...(writes === undefined ? {} : { writes }),
     ...(intended === undefined ? {} : { intended }),
+    ...(passing === undefined ? {} : { passing }),
     ...warningsOf(seen),
   };
 }

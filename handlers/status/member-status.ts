@@ -8,6 +8,7 @@ import { hasGuard } from "../../model/guard.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import { kubeletStatus } from "../../model/pod-remarks.ts";
+import { isNamed } from "../../model/start-checksums.ts";
 import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status.ts";
 import type { FoundMaster } from "../policies/find-master.ts";
 
@@ -80,7 +81,17 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
     version: redis.version,
     ...(appendOnly === undefined ? {} : { appendOnly: appendOnly === "yes" }),
     ...savingOf(redis),
+    ...configurationOf(redis),
     ...lagOf(member, found),
+  };
+}
+
+function configurationOf({ report, users }: RedisUp): Pick<RedisStatus, "configuredMaxmemoryBytes" | "hasPassword"> {
+  const hasNone = report?.named !== undefined && !isNamed(report.named, "maxmemory");
+  const configuredMaxmemoryBytes = hasNone ? 0 : undefined;
+  return {
+    ...(configuredMaxmemoryBytes === undefined ? {} : { configuredMaxmemoryBytes }),
+    ...(typeof users === "object" && { hasPassword: users.isOpen !== true }),
   };
 }
 

@@ -3,6 +3,7 @@
  * is written. `status`, the page, the metrics and the alerts all show it. Pure.
  */
 
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { listedHasCopy } from "../../model/data-state.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
 import { isHeld, MAX_LAG } from "../../model/hold.ts";
@@ -95,7 +96,7 @@ function full({ pod, redis: { usage, keys }, hasEnforced }: Server): Refusal | u
 
 const unsaved = ({ pod, redis }: Server): Refusal | undefined =>
   redis.cannotSave
-    ? fails("cannot-save", `the master ${pod} cannot save its data (MISCONF)`, "free space on its volume, or enlarge it")
+    ? fails("cannot-save", `the master ${pod} cannot save its data (MISCONF)`, ADVICE.makeRoomForSave().text)
     : undefined;
 
 function fewReplicas({ pod, redis }: Server): Refusal | undefined {
@@ -110,12 +111,12 @@ function fewReplicas({ pod, redis }: Server): Refusal | undefined {
     return fails(
       "too-few-replicas",
       `the master ${pod} has too few replicas with its data for a write (NOREPLICAS)`,
-      "wait until the replicas have copied and loaded the data",
+      ADVICE.waitForCopies().text,
     );
   return fails(
     "too-few-replicas",
     `the master ${pod} has ${good} of the ${needed} replicas that a write needs (NOREPLICAS)`,
-    "bring the replicas back",
+    ADVICE.findMissingReplicas().text,
   );
 }
 
@@ -128,7 +129,7 @@ function paused({ pod, redis, unansweredMs }: Server): Refusal | undefined {
     unansweredMs.every((ms) => ms >= STATUS.blockedSentinelMs) &&
     (redis.usage?.blockedClients ?? 0) >= unansweredMs.length;
   if (redis.paused !== true && !blocksSentinels) return undefined;
-  return fails("paused", `the master ${pod} is paused (CLIENT PAUSE)`, "wait for the end of the pause, and find who sent it");
+  return fails("paused", `the master ${pod} is paused (CLIENT PAUSE)`, ADVICE.waitForUnpause().text);
 }
 
 function crowded({ pod, redis: { usage }, hasEnforced }: Server): Refusal | undefined {

@@ -1,9 +1,25 @@
 /** The catalogue of advice: `ADVICE.NAME(facts)` returns a piece with its text and its commands. */
 import type { Advice, Piece } from "./advice.ts";
+import { ON_DATA } from "./data.ts";
+import { ON_INSTALLATION } from "./installation.ts";
+import { ON_NETWORK } from "./network.ts";
+import { ON_PODS } from "./pods.ts";
+import { ON_PROTECTION } from "./protection.ts";
+import { ON_RECOVERY } from "./recovery.ts";
+import { ON_RESOURCES } from "./resources.ts";
+import { ON_STATES } from "./states.ts";
 import { ON_VERSIONS } from "./versions.ts";
 import { ON_WORKLOADS } from "./workloads.ts";
 
 export const PIECES = {
+  ...ON_STATES,
+  ...ON_INSTALLATION,
+  ...ON_PODS,
+  ...ON_NETWORK,
+  ...ON_DATA,
+  ...ON_RESOURCES,
+  ...ON_PROTECTION,
+  ...ON_RECOVERY,
   ...ON_VERSIONS,
   ...ON_WORKLOADS,
 };

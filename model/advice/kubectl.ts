@@ -18,6 +18,21 @@ export const workloadIn = (namespace: string, workload: Workload = { kind: "depl
   namespace,
 });
 
+interface WithMetadata {
+  readonly metadata?: { readonly namespace?: string; readonly name?: string; readonly annotations?: Annotations } | undefined;
+}
+
+interface WorkloadObject extends WithMetadata {
+  readonly spec?: { readonly template?: WithMetadata } | undefined;
+}
+
+export const asAdvised = (kind: Workload["kind"], { metadata, spec }: WorkloadObject): AdvisedWorkload => ({
+  kind,
+  namespace: metadata?.namespace ?? "",
+  name: metadata?.name ?? "",
+  annotations: { own: metadata?.annotations ?? {}, template: spec?.template?.metadata?.annotations ?? {} },
+});
+
 export const inNamespace = (namespace: string, ...parts: readonly string[]): Wording =>
   command(shell`kubectl -n ${namespace}`, ...parts);
 

@@ -15,4 +15,7 @@ export const ON_VERSIONS = {
     const setImage = onWorkload(workload, "set image", shell`${container}=${image}`);
     return say`give all pods the master's image, also in your manifest: ${setImage}`;
   }),
+  pinServerImage: change((workload: AdvisedWorkload, container: string, repository: string) =>
+    onWorkload(workload, "set image", shell`${container}=${repository}:VERSION`),
+  ),
 };

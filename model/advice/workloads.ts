@@ -1,9 +1,28 @@
 /** Advice that changes a Deployment or StatefulSet. */
+
+import { ANNOTATION } from "../names.ts";
 import { shell } from "../shell.ts";
 import { change, say } from "./advice.ts";
-import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
 
 const PARALLEL = JSON.stringify({ spec: { podManagementPolicy: "Parallel" } });
+
+/** The place of a server's option in a pod template. */
+export interface OptionPlace {
+  /** the index of the server's container */
+  readonly container: number;
+  readonly hasArgs: boolean;
+  /** the index of the option's value in `args`; undefined: the option is not there */
+  readonly valueAt?: number | undefined;
+}
+
+/** A JSON patch, because a merge patch would have to repeat the other arguments, which can contain a password. */
+function optionPatch({ container, hasArgs, valueAt }: OptionPlace, option: string, value: string): object[] {
+  const path = `/spec/template/spec/containers/${container}/args`;
+  if (valueAt !== undefined) return [{ op: "replace", path: `${path}/${valueAt}`, value }];
+  const words = [`--${option}`, value];
+  return hasArgs ? words.map((word) => ({ op: "add", path: `${path}/-`, value: word })) : [{ op: "add", path, value: words }];
+}
 
 export const ON_WORKLOADS = {
   // The user's manifest may lack the annotations, so the new StatefulSet is a copy of the running one. The file keeps that
@@ -14,4 +33,26 @@ export const ON_WORKLOADS = {
     const replace = inNamespace(workload.namespace, shell`replace --force --cascade=orphan -f ${file}`);
     return say`${copy} && ${replace}   (replaces the StatefulSet by a copy with its annotations, while the pods keep running. Then set podManagementPolicy: Parallel in your manifest too)`;
   }),
+  injectAgain: change(
+    (workload: AdvisedWorkload) =>
+      say`${onWorkload(workload, "rollout restart")}   (updates the injected parts; this is optional)`,
+  ),
+  removePromotion: change(
+    (workload: AdvisedWorkload) =>
+      say`${setAnnotation(workload, ANNOTATION.promotion, null)}   (without this annotation, redis-ha finds out by itself what the sentinels accept)`,
+  ),
+  raiseGracePeriod: change((workload: AdvisedWorkload, seconds: number) =>
+    patchTemplate(workload, { spec: { terminationGracePeriodSeconds: seconds } }),
+  ),
+  setServerOption: change((workload: AdvisedWorkload, place: OptionPlace | undefined, option: string, value: string) => {
+    const inManifest = `add --${option} ${value} to the arguments of Redis in your manifest`;
+    if (place === undefined) return `${inManifest}, or set it in its configuration file`;
+    const patch = JSON.stringify(optionPatch(place, option, value));
+    return say`${inManifest}. For the running workload: ${onWorkload(workload, "patch", shell`--type=json -p ${patch}`)}`;
+  }),
+  correctAnnotations: change((namespace: string, workloads: readonly AdvisedWorkload[]) => {
+    const names = new Set(workloads.map(({ kind, name }) => shell`${kind}/${name}`));
+    return say`${inNamespace(namespace, "edit", ...names)}   (correct the annotations of the pod template; docs/annotations.md lists the values)`;
+  }),
+  removeAnnotation: change((workload: AdvisedWorkload, key: string) => setAnnotation(workload, key, null)),
 };

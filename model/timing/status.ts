@@ -6,4 +6,9 @@ export const STATUS = {
   blockedSentinelMs: 1500,
   /** For this long after an adoption's hand-over, new pods belong to the adoption. Later they belong to a roll-out. */
   adoptionGrowthMs: 300_000,
+  /**
+   * For this long after a pod has come or gone, the advice is to wait. By then min-replicas-to-write has followed a smaller
+   * group (ROLL_OUT.replacedMs), and the guards have looked for their peers again.
+   */
+  settlingMs: 90_000,
 } as const;

@@ -1,4 +1,6 @@
 /** Computes the advice that the dashboard shows for a group, with commands to copy. All functions are pure. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
@@ -85,6 +87,8 @@ function repairs(group: GroupDetail): Advice[] {
   // Advice to wait would contradict this warning.
   const isStalled = group.notes.some(({ reason }) => reason === REASON.Stalled);
   if (isStalled) return [...advice, { text: "Make the change that the warning names.", commands: [pods(group)] }];
+  if (group.passing?.lateMaster !== undefined)
+    return [...advice, { text: `Nothing to do but ${ADVICE.waitFor(group.passing.waitsFor).text}.`, commands: [] }];
   if (group.state === "waiting" && advice.length === 0)
     advice.push({ text: "redis-ha waits, and continues by itself.", commands: [pods(group)] });
   if (group.state === "masterless" && advice.length === 0) advice.push(masterless(group));

@@ -116,6 +116,7 @@ function headlineOf(group: GroupDetail): string {
   if (group.mode !== undefined && group.restore !== undefined && state !== "halted") return restoreHeadline(group.restore);
   const refusal = refusalOf(group.writes);
   if (refusal !== undefined && state !== "halted" && refusal.cause !== "no-master") return sentence(refusal.message);
+  if (group.passing?.lateMaster !== undefined) return `The answer of the master ${group.passing.lateMaster} is late.`;
   if (intended !== undefined) return sentence(intended.progress);
   return stateHeadline(group);
 }

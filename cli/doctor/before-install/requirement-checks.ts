@@ -1,4 +1,6 @@
 /** Checks whether a cluster has what redis-ha needs. Pure. */
+
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { isTooOld, OLDEST_MINOR, oldKubernetes } from "../checks.ts";
 import { bySeverity, type Finding, finding } from "../findings.ts";
 import { untestedProxy } from "../proxy.ts";
@@ -26,21 +28,21 @@ const kubelets: Check = ({ nodes = [] }) => {
   const [first] = old;
   if (first === undefined) return "the version of each kubelet has native sidecars";
   const message = `${old.length} of ${nodes.length} nodes are too old for the pods of redis-ha (first: ${first.name}, ${first.kubelet})`;
-  return [finding("broken", "nodes", message, `upgrade these nodes to 1.${OLDEST_MINOR} or newer`)];
+  return [finding("broken", "nodes", message, ADVICE.upgradeNodes(OLDEST_MINOR))];
 };
 
 const nodeCount: Check = ({ nodes }) => {
   if (nodes === undefined) return [];
-  if (nodes.length === 0) return [finding("warning", "nodes", "the cluster has no Linux node", "add a Linux node")];
+  if (nodes.length === 0) return [finding("warning", "nodes", "the cluster has no Linux node", ADVICE.addLinuxNode())];
   if (nodes.length >= 3) return `${nodes.length} Linux nodes`;
   const message = "with fewer than 3 Linux nodes, a group can lose the majority of its sentinels with one node";
-  return [finding("hint", "nodes", message, "use at least 3 nodes in production")];
+  return [finding("hint", "nodes", message, ADVICE.useThreeNodes())];
 };
 
 const apis: Check = ({ missingKinds }) => {
   if (missingKinds === undefined) return [];
   if (missingKinds.length === 0) return "the API server serves admission policies, webhooks and the other kinds";
-  const mend = "upgrade the cluster, or enable these APIs with --runtime-config of the API server";
+  const mend = ADVICE.enableApis();
   return [finding("broken", "api", `the API server does not serve ${missingKinds.join(", ")}`, mend)];
 };
 
@@ -50,7 +52,7 @@ const rights: Check = ({ missingRights }) => {
   const list = [...Map.groupBy(missingRights, ({ verb }) => verb)]
     .map(([verb, all]) => `${verb} ${all.map(({ resource }) => resource).join(", ")}`)
     .join("; ");
-  const mend = "ask an administrator of the cluster to install redis-ha";
+  const mend = ADVICE.askAdministrator();
   return missingRights.every(({ verb }) => GRANTING_VERBS.includes(verb))
     ? [finding("warning", "rights", `you may not ${list}. So you need every right that redis-ha gets`, mend)]
     : [finding("broken", "rights", `you may not ${list}`, mend)];
@@ -58,20 +60,13 @@ const rights: Check = ({ missingRights }) => {
 
 const network: Check = ({ proxy }) => {
   if (proxy === undefined) return [];
-  const found = untestedProxy(proxy, "after the installation, run redis-ha switchover while a client writes");
+  const found = untestedProxy(proxy, ADVICE.rehearseAfterInstall());
   return found.length === 0 ? proxy : found;
 };
 
 const images: Check = (_, plan) =>
   plan.images.some((image) => /^[^/]+\.invalid\//.test(image))
-    ? [
-        finding(
-          "hint",
-          "images",
-          "this program names images that no registry has",
-          "redis-ha install --image IMAGE --boot-image IMAGE   (docs/images.md)",
-        ),
-      ]
+    ? [finding("hint", "images", "this program names images that no registry has", ADVICE.installWithImages())]
     : [];
 
 /** Runs all checks, and sorts the findings by severity. */

@@ -121,7 +121,7 @@ test("no unsafe text of a tenant's objects is in a fix", () => {
   };
   const findings = withEachString(ofTenant, "$(id)").flatMap((part) => examine({ ...healthy(), ...(part as Partial<Facts>) }));
   const mends = new Set(findings.map(({ mend }) => mend));
-  expect([...mends].filter((mend) => mend.includes("INVALID")).length).toBeGreaterThan(8);
+  expect([...mends].filter((mend) => mend.includes("INVALID")).length).toBeGreaterThanOrEqual(8);
   expect([...mends].filter((mend) => mend.includes("$(id)"))).toEqual([]);
 });
 

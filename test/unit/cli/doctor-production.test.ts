@@ -5,11 +5,12 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { diagnose } from "../../../cli/doctor/examine.ts";
+import { diagnose, renderFindings } from "../../../cli/doctor/examine.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
 import { ITEMS } from "../../../cli/doctor/items.ts";
 import { aboutGroup } from "../../../cli/doctor/one-group.ts";
 import type { PrintedPod } from "../../../cli/status/printed.ts";
+import { PLAIN } from "../../../cli/terminal.ts";
 import type { Deployment, Pod, StatefulSet } from "../../../kube/types.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { injected } from "../webhook/support.ts";
@@ -35,7 +36,12 @@ function statusOf({ metadata, spec }: Pod): PrintedPod {
   const args = spec?.containers[0]?.args?.join(" ") ?? "";
   const [, megabytes] = /--maxmemory (\d+)mb/.exec(args) ?? [];
   const memory = { usedBytes: 1, ...(megabytes === undefined ? {} : { maxmemoryBytes: Number(megabytes) * 2 ** 20 }) };
-  return { name: metadata?.name, memory, appendOnly: args.includes("--appendonly yes") } as PrintedPod;
+  const answers = {
+    hasPassword: metadata?.annotations?.["redis-ha.io/auth"] !== "none",
+    configuredMaxmemoryBytes: memory.maxmemoryBytes ?? 0,
+    guard: { state: "armed" },
+  };
+  return { name: metadata?.name, memory, ...answers, appendOnly: args.includes("--appendonly yes") } as PrintedPod;
 }
 
 function factsOf(manifest: string): Facts {
@@ -44,7 +50,7 @@ function factsOf(manifest: string): Facts {
   return {
     ...healthy(),
     pods,
-    statefulSets: [{ ...workload, metadata: { uid: "store" } }],
+    statefulSets: [{ ...workload, metadata: { uid: "store", namespace: "shop", name: "store" } }],
     budgets: [{ namespace: "shop", name: "store-redis-ha", selector: { matchLabels: { app: "store" } } }],
     groups: [group("ok", { cluster: "store", source: "handlers", master: "store-0", pods: pods.map(statusOf) })],
   };
@@ -157,4 +163,44 @@ test.each<[manifest: string, status: Partial<PrintedPod>, level: string | undefi
     level === undefined ? [] : [{ level, message: expect.stringContaining(source), mend }],
   );
   if (level !== undefined) expect(findings(manifest.replace("Seconds: 60", `Seconds: ${seconds}`))).toEqual([]);
+});
+
+function withAnswers(answers: Partial<PrintedPod>, facts: Facts = factsOf(EXAMPLE)): Facts {
+  return { ...facts, groups: facts.groups.map((one) => ({ ...one, pods: one.pods.map((pod) => ({ ...pod, ...answers })) })) };
+}
+
+test("only the server's answer lets the password pass", () => {
+  expect(diagnose(withAnswers({ hasPassword: false }), true).findings).toMatchObject([
+    { message: expect.stringContaining("has no password") },
+  ]);
+  expect(diagnose(withAnswers({ hasPassword: undefined }), true).notChecked).toContain("password");
+});
+
+test("a maxmemory that was raised only in memory gets the patch that keeps it", () => {
+  const { findings } = diagnose(withAnswers({ configuredMaxmemoryBytes: 64 * 2 ** 20 }), true);
+  expect(findings).toMatchObject([{ level: "warning", mend: expect.stringContaining('containers/0/args/3","value":"512mb"') }]);
+});
+
+test("missing Secrets are named, and neither tls nor archive passes", () => {
+  const tlsSecrets = [{ namespace: "shop", cluster: "store", secret: "store-tls", service: "store-master", data: undefined }];
+  const facts = { ...factsOf(EXAMPLE), tlsSecrets, missingArchiveSecrets: ["shop/store-archive"] };
+  expect(diagnose(facts, true).findings.map(({ message }) => /Secret (\S+)/.exec(message)?.[1])).toEqual([
+    "store-tls",
+    "store-archive",
+  ]);
+  expect(passedItems(facts, true).filter((item) => item === "tls" || item === "archive")).toEqual([]);
+});
+
+test("with one group as the argument, the last line counts the hints that are not shown", () => {
+  const diagnosis = diagnose({ ...factsOf(EXAMPLE), hasAlerts: false }, true);
+  expect(renderFindings(diagnosis.findings, [], 1, PLAIN, diagnosis).at(-1)).toContain(
+    "Not shown: 3 hints about the installation",
+  );
+});
+
+test("an unarmed guard gets no advice to remove an annotation that is not set", () => {
+  const guard = { state: "settings", connected: 2, peers: 4, pauses: 0 } as const;
+  expect(diagnose(withAnswers({ guard }), true).findings).toMatchObject([{ advice: { effect: "wait" } }]);
+  const withQuorum = factsOf(EXAMPLE.replace("redis-ha.io/cluster: store", '$&\n        redis-ha.io/quorum: "1"'));
+  expect(diagnose(withAnswers({ guard }, withQuorum), true).findings[0]?.mend).toContain('{"redis-ha.io/quorum":null}');
 });

@@ -50,7 +50,7 @@ async function observe(...rounds: GroupFacts[]) {
     events: views.map(({ plan }) => plan.notices.find(({ reason }) => reason === REASON.GuardPaused)?.message.split(",")[0]),
     metric: (name: string) => new RegExp(`^${name}\\{.*\\} (\\S+)$`, "m").exec(metrics)?.[1],
     status: groups.flatMap((group) => renderGroup(group, PLAIN, START)).join("\n"),
-    findings: guards({ groups } as Partial<Facts> as Facts),
+    findings: guards({ groups, pods: [] } as Partial<Facts> as Facts),
   };
 }
 

@@ -192,3 +192,10 @@ describe("the eviction", () => {
     expect(asMoveRecord(value)).toBeUndefined();
   });
 });
+
+test("a pod that does not answer gets a wait, and a repair only after a minute", () => {
+  const given = { on: "123", situation: { redis: { a: "master 1000", b: "replica a 1000", c: "timeout" } } };
+  const rounds = new Rounds().run({ on: "123" });
+  expect(rounds.run(given, 55_000).memory.survival?.risks[0]?.help).toBe("wait for the pods that start, end or catch up: c");
+  expect(rounds.run(given, 10_000).memory.survival?.risks[0]?.help).toBe("repair or replace these pods: c");
+});

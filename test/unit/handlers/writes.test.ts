@@ -59,8 +59,16 @@ describe("a master that refuses writes", () => {
     expect(groupSummary(viewAfter(round)).writes).toEqual({ accepted: true });
   });
 
+  test("one late answer is not a missing master", () => {
+    const view = viewAfter({}, { at: "1s", redis: { a: "timeout was-master" } });
+    expect(groupSummary(view).writes).toBeUndefined();
+    expect(linesOf(view)).toEqual(
+      expect.arrayContaining(["  master   a, whose answer is late", "  next: wait for an answer of the master a"]),
+    );
+  });
+
   test("without a master the cause is the load, if a pod loads its data", () => {
-    expect(causeAfter({ redis: { a: "timeout" } })).toBe("no-master");
+    expect(causeAfter({ redis: { a: "refused" } })).toBe("no-master");
     expect(causeAfter({ redis: { a: "master 1000 loading" } })).toBe("loading");
   });
 

@@ -1,0 +1,51 @@
+/** Advice about a group's volumes, archive, passwords and TLS. */
+
+import { ANNOTATION } from "../names.ts";
+import { shell } from "../shell.ts";
+import type { Advice } from "./advice.ts";
+import { change, command, look, say } from "./advice.ts";
+import { inNamespace } from "./kubectl.ts";
+
+export const ON_DATA = {
+  readArchiveRunbook: look(() => "see docs/runbooks.md under RedisHaArchiveBehind"),
+  createArchiveSecret: change((namespace: string, secret: string) =>
+    inNamespace(
+      namespace,
+      shell`create secret generic ${secret}`,
+      "--from-literal=AWS_ACCESS_KEY_ID=KEY_ID --from-literal=AWS_SECRET_ACCESS_KEY=SECRET_KEY",
+    ),
+  ),
+  startOrGiveUpClaim: change((remove: Advice) => say`start the group again, or give up that data: ${remove}`),
+  deleteClaim: change((namespace: string, claim: string) => inNamespace(namespace, shell`delete pvc ${claim}`)),
+  deleteClaimKeepVolume: change((namespace: string, claim: string, volume: string) => {
+    const retain = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    return say`${command(shell`kubectl patch pv ${volume} -p ${retain}`)} && ${inNamespace(namespace, shell`delete pvc ${claim}`)}`;
+  }),
+  addArchive: change(() => `nothing for a cache; otherwise set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`),
+  readAboutTls: look(
+    () => "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A roll-out cannot add TLS",
+  ),
+  addVolumes: change(() => `give each pod a volume, as in manifests/examples/production.yaml`),
+  keepCarriedSettings: change(
+    (options: readonly string[], lines: readonly string[]) =>
+      `add to the container's args: ${options.join(", ")}   (or to its configuration file, one a line: ${lines.join("; ")})`,
+  ),
+  keepUsers: change(
+    () =>
+      `nothing if a program makes them again; otherwise put their lines of ACL LIST into a Secret, and name it in the annotation ${ANNOTATION.usersFrom} (docs/password.md)`,
+  ),
+  inspectCertificate: look(
+    (namespace: string) =>
+      say`${command(shell`kubectl -n ${namespace} describe certificate`)}   (cert-manager), or put the right files into it: docs/tls.md`,
+  ),
+  useOwnSecret: change(() => `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`),
+  useVolumesUnlessCache: change(
+    () => "nothing for a cache; otherwise use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml",
+  ),
+  useClaimTemplates: change(() => "use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml"),
+  readAboutAddingPassword: look(
+    () => 'a roll-out cannot add a password to a running group; see docs/annotations.md, "The password"',
+  ),
+  readAboutPasswordChange: look(() => "see docs/password.md for the next step"),
+  makeRoomForSave: change(() => "free space on its volume, or enlarge it"),
+};

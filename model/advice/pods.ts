@@ -1,0 +1,59 @@
+/** Advice for a pod that is refused, does not start, or makes no progress. */
+
+import { ANNOTATION, LABEL } from "../names.ts";
+import { shell } from "../shell.ts";
+import { change, command, look, say } from "./advice.ts";
+import { type AdvisedWorkload, inNamespace, setAnnotation } from "./kubectl.ts";
+
+export const ON_PODS = {
+  readLog: look((namespace: string, source: string) => inNamespace(namespace, shell`logs ${source}`)),
+  describe: look((namespace: string, kind: string, name: string) => inNamespace(namespace, shell`describe ${kind} ${name}`)),
+  replaceUninjectedPod: change(
+    (namespace: string, pod: string) =>
+      say`${command(shell`kubectl -n ${namespace} delete pod ${pod}`)}   (its workload creates a new pod; the namespace must not have the label ${LABEL.injection}=disabled)`,
+  ),
+  requestMoreMemory: change(() => "raise resources.requests.memory to what the server uses, and set maxmemory"),
+  allowMoreEphemeralStorage: change(
+    () =>
+      "raise the limit and the request of ephemeral-storage (or the emptyDir's sizeLimit), or put the data folder on a PersistentVolumeClaim",
+  ),
+  allowMoreProcesses: change(
+    () => "raise the kubelet's limit of processes (podPidsLimit), or find the program that starts so many",
+  ),
+  makeRoomOnVolume: change(() => "enlarge the volume, or free space on it"),
+  raiseQuota: change(() => "raise the ResourceQuota, or lower the pod's resources. A roll-out needs room for one more pod"),
+  giveEachPodAClaim: change(() => "give each pod its own claim: use a StatefulSet with volumeClaimTemplates"),
+  provideClaim: change(
+    () => "create the claim, give it a storage class that exists, or bring back the node of its volume (kubectl describe pvc)",
+  ),
+  makeRoomOnNodes: change(() => "add a node, or lower the pod's requests. A roll-out needs room for one more pod"),
+  removeSchedulingGates: change(() => "remove the pod's schedulingGates"),
+  provideFittingNode: change(
+    () => "add or uncordon a node that fits, or relax the pod's nodeSelector, affinity, tolerations or hostPort",
+  ),
+  raisePodPriority: change(() => "give the pods a higher priorityClassName, or add a node"),
+  correctImage: change(() => "correct the image's name or imagePullSecrets, or check that the node reaches the registry"),
+  provideSecretOrConfigMap: change(() => "create the Secret or ConfigMap, or correct its name and key in the pod template"),
+  correctVolume: change(() => "correct the volume in the pod template, or check its storage driver"),
+  correctContainer: change(() => "correct the container's command, environment or securityContext"),
+  correctProbe: change(() => "correct the probe's port, command or password, or raise its timeoutSeconds"),
+  bringNodeBack: change(() => "bring the node back, or delete the node if it is gone for good"),
+  checkNodeNetwork: look(() => "check the network plugin and the container runtime of the node"),
+  checkReadinessGate: look(() => "check the controller that sets this readiness gate"),
+  changeTemplateOrRule: change(() => "change the pod template, or the rule that refuses it"),
+  setInjectedResources: change(
+    (workload: AdvisedWorkload, resources: string) =>
+      say`if your own containers meet this rule, set the resources of those that redis-ha adds: ${setAnnotation(workload, ANNOTATION.injectedResources, resources)}`,
+  ),
+  inspectProbes: look(
+    (namespace: string, pod: string) =>
+      say`correct the container's startup or readiness probe: ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
+  ),
+  readLastLog: look(
+    (namespace: string, pod: string, container: string) =>
+      say`correct what its log names: ${inNamespace(namespace, shell`logs ${pod} -c ${container} --previous`)}`,
+  ),
+  readPodEvents: look(
+    (namespace: string, pod: string) => say`correct what its Events name: ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
+  ),
+};

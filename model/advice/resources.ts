@@ -1,0 +1,36 @@
+/** Advice about memory, CPU and the limits of a server. */
+
+import { ANNOTATION } from "../names.ts";
+import { MIB, mebibytes } from "../pod-remarks.ts";
+import { shell } from "../shell.ts";
+import { change, say } from "./advice.ts";
+import { type AdvisedWorkload, onWorkload } from "./kubectl.ts";
+
+export const ON_RESOURCES = {
+  chooseMaxmemory: change(
+    () =>
+      "add --maxmemory SIZE to the arguments of Redis, with room above its present data, and set a memory limit of twice as much   (docs/sizing.md)",
+  ),
+  reserveMemory: change((workload: AdvisedWorkload, container: string, bytes: number) => {
+    const size = `${Math.ceil(bytes / MIB)}Mi`;
+    const set = onWorkload(workload, "set resources", shell`-c ${container} --requests=memory=${size} --limits=memory=${size}`);
+    return say`${set}   (or lower maxmemory; docs/sizing.md)`;
+  }),
+  removeCpuLimit: change(
+    () => "remove resources.limits.cpu from the Redis container and from the pod, and keep the request   (docs/sizing.md)",
+  ),
+  requestCpu: change(
+    (workload: AdvisedWorkload, container: string) =>
+      say`${onWorkload(workload, "set resources", shell`-c ${container} --requests=cpu=500m`)}   (docs/sizing.md)`,
+  ),
+  requestMemoryAndLimitData: change(
+    () =>
+      "the container has no memory limit, so its node lacked memory. Set resources.requests.memory, and maxmemory to half of it",
+  ),
+  raiseMemoryOrLimitData: change(
+    (memoryLimit: number, half: number) =>
+      `raise the container's memory limit of ${mebibytes(memoryLimit)} (resources.limits.memory), or keep the data below half of it (--maxmemory ${half}mb)`,
+  ),
+  raiseInjectedMemory: change(() => `raise its memory limit with the annotation ${ANNOTATION.injectedResources}`),
+  raiseContainerMemory: change(() => "raise the memory limit of this container"),
+};

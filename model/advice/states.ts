@@ -1,0 +1,47 @@
+/** Advice for a group that is not well, or that is changing. */
+
+import type { GroupId } from "../facts.ts";
+import { LABEL } from "../names.ts";
+import { shell } from "../shell.ts";
+import { command, look, say, wait } from "./advice.ts";
+import { inNamespace } from "./kubectl.ts";
+
+export const ON_STATES = {
+  waitFor: wait((what: string) => `wait for ${what}`),
+  seeStatus: look((group: string) => command(shell`redis-ha status ${group}`)),
+  watchStatus: look((group: string) => command(shell`redis-ha status ${group} --watch`)),
+  acceptSlowerPromotion: look(() => "nothing. A change of master takes about 0.3 s longer (docs/design/failover.md)"),
+  seeSentinels: look((namespace: string) => command(shell`kubectl -n ${namespace} get pods -l ${LABEL.sentinel}=true`)),
+  seeControllerManager: look(
+    () =>
+      say`${command("kubectl -n kube-system get pods -l component=kube-controller-manager")}   (with a hosted control plane, ask its provider)`,
+  ),
+  readAboutMissingSecret: look(() => "put the Secret back, as docs/runbooks.md says under HaltedSecretMissing"),
+  readAboutInvalidSettings: look(() => "correct the annotation that the message names"),
+  readAboutMissingService: look(() => "give the group a Service, as the message above says"),
+  checkTlsSecrets: look(() => "check the TLS Secrets and the pods with TLS in this namespace"),
+  readAboutDamagedFiles: look(() => "repair the files with the command in the message above"),
+  readAboutSources: look(() => "choose the data with one of the commands in the message above"),
+  verifyArchive: look(
+    (group: string) =>
+      say`see what is restorable: ${command(shell`redis-ha archive ${group} --verify`)}; then follow docs/runbooks.md under HaltedArchiveRefused`,
+  ),
+  runDoctor: look(() => command("redis-ha doctor")),
+  findMissingSentinels: look(
+    (namespace: string) => say`start the missing sentinels: ${inNamespace(namespace, `get pods -l ${LABEL.sentinel}=true`)}`,
+  ),
+  findRefusals: look(
+    (namespace: string) =>
+      say`find out why the workload gets no pods: ${inNamespace(namespace, "get events --field-selector reason=FailedCreate")}`,
+  ),
+  watchThenSeeWarnings: look(
+    ({ namespace, cluster }: GroupId) =>
+      say`${command(shell`redis-ha status ${namespace}/${cluster} --watch`)}; if this state lasts, ${inNamespace(namespace, "events --types=Warning")}`,
+  ),
+  findMissingReplicas: look(
+    () =>
+      "find out why the other pods do not replicate: redis-ha status shows the link of each, and redis-ha doctor what blocks it",
+  ),
+  waitForCopies: wait(() => "wait until the replicas have copied and loaded the data"),
+  waitForUnpause: wait(() => "wait for the end of the pause, and find who sent it"),
+};
