@@ -15,6 +15,9 @@ export function withKubectlHabits(command: Command): Command {
   command.configureHelp({ groupItems: ownGroupFirst });
 
   const examples = exampleLines(command.name()).map((line) => `  ${line}`.trimEnd());
+  // A user who has typed a wrong form needs the right ones.
+  const usage = `Usage: redis-ha ${command.name()} ${command.usage()}`;
+  command.showHelpAfterError(["", usage, ...examples, `(see redis-ha ${command.name()} --help)`].join("\n"));
   return examples.length === 0 ? command : command.addHelpText("after", ["", "Examples:", ...examples].join("\n"));
 }
 

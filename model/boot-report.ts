@@ -2,6 +2,7 @@
  * The boot report describes the data files and the configuration that the boot script found before it started Redis.
  * The script stores the report in the Redis parameter `syslog-ident` (model/names.ts).
  */
+import { redisBytes } from "./redis-size.ts";
 
 /** Times are in ms since 1970 by the node's clock. Sizes are in bytes. A missing file has time 0 and size 0. */
 export interface BootReport {
@@ -31,6 +32,8 @@ export interface BootReport {
   readonly declaredUsers?: string;
   /** min-replicas-to-write in the user's configuration; absent: it has none */
   readonly minReplicas?: number;
+  /** maxmemory in the user's configuration; absent: it has none, or the boot script is older */
+  readonly maxmemory?: number | undefined;
   /** the repl-backlog-size that the boot script has chosen; 0: the server's default. Absent if the user has set one */
   readonly backlog?: number;
   /** a repair has cut off a part of the data files, and the server has not had a master since */
@@ -85,6 +88,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(named === undefined ? {} : { named }),
     ...(declaredUsers === undefined ? {} : { declaredUsers }),
     ...(field.has("min-replicas") ? { minReplicas: numbers(field.get("min-replicas"))[0] } : {}),
+    ...(field.has("maxmemory") && { maxmemory: redisBytes(field.get("maxmemory") ?? "") }),
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),

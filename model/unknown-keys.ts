@@ -1,7 +1,7 @@
 /** Warns about unknown or misplaced keys with the prefix of redis-ha. */
 
 import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK, POOL, PREFIX, REPAIR, REQUEST } from "./names.ts";
-import { nearestName } from "./nearest.ts";
+import { editDistance, nearestName } from "./nearest.ts";
 
 const PLANNED: readonly string[] = [`${PREFIX}preferred-node`];
 const WRITTEN_BY_USERS: readonly string[] = Object.values(ANNOTATION);
@@ -33,7 +33,7 @@ const MAX_SEARCHES = 3;
 
 /** Returns one warning, of at most 120 characters, for each unknown or misplaced key. */
 export function unknownKeys(annotations: StringMap, labels: StringMap): string[] {
-  const warnings: string[] = [];
+  const warnings = mistypedPrefixes(annotations);
   let searches = 0;
   const unknown = (key: string): string => {
     searches += 1;
@@ -52,6 +52,24 @@ export function unknownKeys(annotations: StringMap, labels: StringMap): string[]
   }
   return warnings;
 }
+
+const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z]/g, "");
+const MAX_PREFIX_LENGTH = 20;
+const withOwnPrefix = (key: string): string => `${PREFIX}${key.slice(key.indexOf("/") + 1)}`;
+
+/** The keys that name a setting behind a prefix that resembles ours, such as `redisha.io/tls`. */
+export function keysWithMistypedPrefix(annotations: StringMap): string[] {
+  const namesSetting = (key: string): boolean =>
+    !key.startsWith(PREFIX) && key.indexOf("/") <= MAX_PREFIX_LENGTH && WRITTEN_BY_USERS.includes(withOwnPrefix(key));
+  const resembles = (key: string): boolean => {
+    const prefix = lettersOf(key.slice(0, key.indexOf("/") + 1));
+    return prefix.startsWith("redisha") || editDistance(prefix, lettersOf(PREFIX)) <= 2;
+  };
+  return Object.keys(annotations).filter(namesSetting).slice(0, MAX_KEYS).filter(resembles);
+}
+
+export const mistypedPrefixes = (annotations: StringMap): string[] =>
+  keysWithMistypedPrefix(annotations).map((key) => `${key} has no effect: did you mean ${withOwnPrefix(key)}?`);
 
 function ownKeys(map: StringMap): string[] {
   return Object.keys(map)

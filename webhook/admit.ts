@@ -45,7 +45,7 @@ export function admit(request: ReviewRequest, context: Omit<InjectContext, "name
     outcome,
     subject,
     // Not 422: `kubectl apply --force` and Flux take that for an immutable field, and delete the workload.
-    ...(errors.length > 0 ? { denied: { code: 403, reason: "Forbidden", message: message(subject, errors) } } : {}),
+    ...(errors.length > 0 ? { denied: { code: 403, reason: "Forbidden", message: refusalMessage(subject, errors) } } : {}),
   };
 }
 
@@ -107,7 +107,7 @@ const MAX_ERRORS = 20;
 const ERROR_LENGTH = 1000;
 
 /** Lists the errors of the object together, up to MAX_ERRORS, so that a person can correct them in one step. */
-function message(subject: string, errors: readonly string[]): string {
+export function refusalMessage(subject: string, errors: readonly string[]): string {
   const count = errors.length === 1 ? "one thing" : `${errors.length} things`;
   return [
     `redis-ha refuses ${subject}; ${count} to change:`,

@@ -1,5 +1,6 @@
 /** `redis-ha restore GROUP FILE | --to TIME | --cancel`: replaces the data of a running group. */
 
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { REQUEST } from "../../model/names.ts";
 import { isRunning, RESTORE_WORD } from "../../model/restore.ts";
@@ -18,7 +19,7 @@ import { openRdb } from "./rdb-file.ts";
 import { requestAndFollow, requireRight, withdraw } from "./request.ts";
 import { filePlan, receiverOf, requireIdle, timePlan } from "./restore-plan.ts";
 import { sendFile } from "./send-file.ts";
-import { iso, readMoment, TIME_FORMS } from "./time.ts";
+import { isMoment, iso, readMoment, TIME_FORMS } from "./time.ts";
 
 interface Flags extends TargetFlags, AskingFlags {
   to?: string;
@@ -47,6 +48,10 @@ function restore(text: string, fileArgument: string | undefined, flags: Flags): 
   if ([to, flags.file, fileArgument, cancel].filter((flag) => flag !== undefined).length !== 1)
     throw new Problem("give one of --to TIME, --file FILE and --cancel");
   if (to !== undefined) return toTime(text, to, flags);
+  if (fileArgument !== undefined && isMoment(fileArgument) && !existsSync(fileArgument)) {
+    const time = fileArgument.includes(" ") ? `"${fileArgument}"` : fileArgument;
+    throw new Problem(`there is no file ${fileArgument}. To restore that time: redis-ha restore ${text} --to ${time}`);
+  }
   return file === undefined ? onCluster(flags, (target) => cancelRestore(target, text, flags)) : fromFile(text, file, flags);
 }
 

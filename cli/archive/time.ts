@@ -18,6 +18,15 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(w|weeks?)$/, 604_800_000],
 ];
 
+export function isMoment(text: string): boolean {
+  try {
+    readMoment(text, Date.now());
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** @throws Problem if the text is no time, or names two */
 export function readMoment(typed: string, now: number): Moment {
   const text = typed.trim();

@@ -49,7 +49,9 @@ export function explainCommand(): Command {
       for (const why of skipped) process.stderr.write(`! ${harmless(why)}\n`);
       const style = { diff: flags.diff === true, settings: flags.settings === true };
       print(explanations.flatMap((one, index) => [...(index === 0 ? [] : [""]), ...renderExplanation(one, style, colorsFor())]));
-      return explanations.some(({ errors }) => errors.length > 0) ? EXIT.refused : EXIT.ok;
+      return explanations.some(({ errors, refusal, isAssumed }) => errors.length > 0 || (refusal !== undefined && !isAssumed))
+        ? EXIT.refused
+        : EXIT.ok;
     }),
   );
 }

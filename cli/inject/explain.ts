@@ -3,14 +3,17 @@
 import fastJsonPatch from "fast-json-patch";
 import { stringify } from "yaml";
 import { TABLE } from "../../model/annotation-table.ts";
-import { MARK } from "../../model/names.ts";
-import { asObject, at, type JsonObject, stringMap } from "../../webhook/json.ts";
+import { ANNOTATION, LABEL, MARK } from "../../model/names.ts";
+import { mistypedPrefixes } from "../../model/unknown-keys.ts";
+import { refusalMessage } from "../../webhook/admit.ts";
+import { asObject, asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import { NO_MEMBER } from "../../webhook/pod/job-pod.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
 import { withAssumedPool } from "../../webhook/pod/pool.ts";
 import { injectWorkload } from "../../webhook/workload/workload.ts";
 import type { Colors } from "../terminal.ts";
+import { assumeAdoption } from "./as-adopted.ts";
 import { diffLines } from "./diff.ts";
 import type { Shape } from "./documents.ts";
 import { numberMistakes } from "./number-mistakes.ts";
@@ -23,25 +26,62 @@ export interface Explanation {
   readonly settings: readonly string[] | undefined;
   readonly operations: readonly Operation[];
   readonly warnings: readonly string[];
+  /** what Kubernetes itself refuses */
   readonly errors: readonly string[];
+  /** the webhook's refusal, as kubectl prints it */
+  readonly refusal?: string | undefined;
+  /** it explains a command that the user may run, so a refusal is not one of the file */
+  readonly isAssumed?: boolean;
   readonly before: JsonObject;
   readonly after: JsonObject;
 }
 
 /** Explains what the webhook will change in the pods of an object from a file. */
-export function explainObject(object: JsonObject, what: string, shape: Shape, context: InjectContext): Explanation {
-  const own = shape.kind === "Workload" ? injectWorkload(object, withAssumedPool(object, context)) : undefined;
+export function explainObject(object: JsonObject, what: string, shape: Shape, defaults: InjectContext): Explanation {
+  const context = { ...defaults, namespace: asString(at(object, "metadata", "namespace")) ?? defaults.namespace };
+  const adoption = assumeAdoption(object, context.namespace);
+  const explanation = explainAdmission(adoption?.annotated ?? object, what, shape, context, adoption?.running);
+  // The webhook does not get an object whose only annotation has a mistyped prefix.
+  const typos = [[], shape.podPath].flatMap((path) =>
+    mistypedPrefixes(stringMap(at(object, ...path, "metadata", "annotations"))),
+  );
+  const warnings = [...new Set([...typos, ...explanation.warnings])];
+  if (adoption === undefined) return { ...explanation, warnings };
+  const heading = `${what} has no annotation of redis-ha. What this command would do while it runs: ${adoption.advice.text}`;
+  return { ...explanation, heading, warnings, isAssumed: true };
+}
+
+function explainAdmission(
+  object: JsonObject,
+  what: string,
+  shape: Shape,
+  context: InjectContext,
+  oldObject?: JsonObject,
+): Explanation {
+  const own = shape.kind === "Workload" ? injectWorkload(object, { ...withAssumedPool(object, context), oldObject }) : undefined;
   const template = asObject(at(patched(object, own?.operations ?? []), ...shape.podPath)) ?? {};
   const pod = injectPod(template, context);
   const skipped = pod.skipped !== undefined;
   const whySkipped = pod.skipped === "runs-to-its-end" ? NO_MEMBER : "not changed (it has no annotation of redis-ha)";
-  return {
-    heading: skipped ? `${what}: ${whySkipped}` : `${what}: what the webhook would add to each of its pods`,
-    settings: skipped ? undefined : settingsLines(template),
-    operations: pod.operations,
-    warnings: own?.warnings ?? pod.warnings,
-    errors: [...numberMistakes(object, shape), ...(own?.errors ?? pod.errors)],
+  const name = asString(at(object, "metadata", "name") ?? at(object, "metadata", "generateName"));
+  const errors = [...(name ? [] : ["metadata.name is missing, which Kubernetes refuses"]), ...numberMistakes(object, shape)];
+  const { warnings, errors: refused } = own ?? pod;
+  const unchanged = {
+    heading: `${what}: it would be refused`,
+    settings: skipped ? undefined : settingsLines(template, context.namespace),
+    operations: [],
+    errors,
     before: template,
+    after: template,
+  };
+  if (errors.length > 0) return { ...unchanged, warnings: [] };
+  if (refused.length > 0)
+    return { ...unchanged, warnings, refusal: refusalMessage(`${object.kind} ${context.namespace}/${name}`, refused) };
+  return {
+    ...unchanged,
+    heading: skipped ? `${what}: ${whySkipped}` : `${what}: what the webhook would add to each of its pods`,
+    operations: pod.operations,
+    warnings,
     after: patched(template, pod.operations),
   };
 }
@@ -60,7 +100,7 @@ export function explainPod(pod: JsonObject): Explanation {
   const injected = status !== undefined;
   return {
     heading: injected ? `${name}: injected ${statusText(status)}` : `${name}: not injected`,
-    settings: settingsLines(shown),
+    settings: settingsLines(shown, asString(at(pod, "metadata", "namespace")) ?? "NAMESPACE"),
     operations: injected ? additions(before, shown) : [],
     warnings: injected
       ? removal.warnings
@@ -96,11 +136,14 @@ function patched(object: JsonObject, operations: readonly Operation[]): JsonObje
 }
 
 /** Every setting with the value of its annotation, or with its default. */
-function settingsLines(pod: JsonObject): string[] {
+function settingsLines(pod: JsonObject, namespace: string): string[] {
   const annotations = stringMap(at(pod, "metadata", "annotations"));
+  const cluster = annotations[ANNOTATION.cluster] ?? stringMap(at(pod, "metadata", "labels"))[LABEL.cluster] ?? "CLUSTER";
+  const withNames = (text: string): string =>
+    text.replaceAll(/CLUSTER|NAMESPACE/g, (word) => (word === "CLUSTER" ? cluster : namespace));
   return Object.values(TABLE).map(({ key, defaultText }) => {
     const given = annotations[key];
-    return given === undefined ? `  ${key}: (default) ${defaultText}` : `  ${key}: ${given}`;
+    return given === undefined ? `  ${key}: (default) ${withNames(defaultText)}` : `  ${key}: ${given}`;
   });
 }
 
@@ -110,11 +153,12 @@ export interface ExplainStyle {
 }
 
 export function renderExplanation(explanation: Explanation, style: ExplainStyle, colors: Colors): string[] {
-  const { heading, settings, operations, warnings, errors, before, after } = explanation;
+  const { heading, settings, operations, warnings, errors, refusal, before, after } = explanation;
   return [
     colors.bold(heading),
     ...errors.map((error) => `  ${colors.red("error:")} ${error}`),
     ...warnings.map((warning) => `  ${colors.yellow("!")} ${warning}`),
+    ...(refusal?.split("\n") ?? []),
     ...(style.settings && settings !== undefined
       ? ["", ...settings.map((line) => (line.includes("(default)") ? colors.dim(line) : line))]
       : []),

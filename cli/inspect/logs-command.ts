@@ -7,6 +7,7 @@ import { GROUP_FORMS } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { type FoldedLine, foldRepeats, repeatsText } from "./log-folding.ts";
 import { followLogs } from "./log-follower.ts";
 import { asJson, plainText, prefixOf } from "./log-format.ts";
 import { type LogLine, logTime, readLogs } from "./log-reader.ts";
@@ -62,8 +63,8 @@ async function showLogs(target: Target, text: string, flags: Flags): Promise<num
   const closedOutput = new AbortController();
   process.stdout.on("error", () => closedOutput.abort());
   const colors = colorsFor();
-  const show = (some: readonly LogLine[]): void =>
-    print(some.map((line) => (flags.json ? asJson(line) : `${colors.dim(prefixOf(line))} ${harmless(plainText(line))}`)));
+  const asText = (line: FoldedLine): string => `${colors.dim(prefixOf(line))} ${harmless(plainText(line))}${repeatsText(line)}`;
+  const show = (some: readonly LogLine[]): void => print(flags.json ? some.map(asJson) : foldRepeats(some).map(asText));
   show(lines.slice(Math.max(0, lines.length - (tail ?? lines.length))));
   if (flags.follow !== true) return EXIT.ok;
 

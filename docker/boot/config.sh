@@ -126,6 +126,8 @@ boot_report() {
   setting min-slaves-to-write
   setting min-replicas-to-write "$value"
   [ -z "$value" ] || printf ' min-replicas=%s' "$value"
+  setting maxmemory
+  [ -z "$value" ] || printf ' maxmemory=%s' "$value"
   [ -z "${own_backlog:-}" ] || printf ' backlog=%s' "$own_backlog"
   setting replica-lazy-flush
   [ -n "$value" ] || printf ' lazy-flush=yes'

@@ -88,7 +88,7 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
 
 function configurationOf({ report, users }: RedisUp): Pick<RedisStatus, "configuredMaxmemoryBytes" | "hasPassword"> {
   const hasNone = report?.named !== undefined && !isNamed(report.named, "maxmemory");
-  const configuredMaxmemoryBytes = hasNone ? 0 : undefined;
+  const configuredMaxmemoryBytes = report?.maxmemory ?? (hasNone ? 0 : undefined);
   return {
     ...(configuredMaxmemoryBytes === undefined ? {} : { configuredMaxmemoryBytes }),
     ...(typeof users === "object" && { hasPassword: users.isOpen !== true }),

@@ -33,4 +33,6 @@ export const ON_RESOURCES = {
   ),
   raiseInjectedMemory: change(() => `raise its memory limit with the annotation ${ANNOTATION.injectedResources}`),
   raiseContainerMemory: change(() => "raise the memory limit of this container"),
+  useRedisUnits: change(() => "write a whole number with kb, mb or gb, such as 512mb"),
+  fitMaxmemory: change((limit: number) => `raise the limit, or use ${Math.max(1, Math.floor(limit / 2 / MIB))}mb`),
 };

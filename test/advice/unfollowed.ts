@@ -93,4 +93,6 @@ export const NOT_YET_FOLLOWED: Reasons = {
   spreadOwnPods: "a cluster of its own, because it changes the installation",
   promoteByHand: "a halted group, and a terminal for the question",
   makeRoomForSave: "a full volume; the fire drill follows only the runbook",
+  useRedisUnits: "an edit of the manifest, because the piece has no command",
+  fitMaxmemory: "an edit of the manifest, because the piece has no command",
 };

@@ -2,8 +2,9 @@
 import { spawn } from "node:child_process";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION } from "../../model/names.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import { Cache } from "../advice/cache.ts";
+import { follow } from "../advice/follow.ts";
 import { STEP_MS, untilPassed } from "../advice/printed.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
@@ -62,8 +63,10 @@ test("an adoption, a roll-out, a drain and a scaling need no repair", { timeout:
     await cache.untilPods(1);
     await cache.fill("cache");
 
+    const input = await cache.kubectl("get", "deployment", "cache", "-o", "yaml");
+    const explained = await run(process.execPath, [commandLine(ownCluster()).program, "explain", "-"], { input });
     const seen = await adviceDuring(namespace, async () => {
-      await cache.kubectl("annotate", "deployment", "cache", `${ANNOTATION.cluster}=cache`, `${ANNOTATION.replicas}=3`);
+      await follow(ADVICE.adopt(cache.workload, "cache"), explained.stdout);
       await cache.untilRolledOut(3);
       await cache.kubectl("rollout", "restart", "deployment/cache");
       await cache.untilRolledOut(3);

@@ -6,6 +6,7 @@
 import { isRollingOut, type Progress } from "../../model/growth.ts";
 import { ADOPTED, ANNOTATION, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings.ts";
+import { keysWithMistypedPrefix } from "../../model/unknown-keys.ts";
 import { asNumber, asObject, asString, at, field, objects, parseAnnotation, type StringMap, stringMap } from "../json.ts";
 import { optsIn } from "../pod/opt-in.ts";
 import { type PodTemplate, readTemplate } from "../pod/template-reader.ts";
@@ -87,6 +88,7 @@ export function readWorkload(value: unknown): WorkloadFacts {
   };
   const isRolling = isRollingOut(progress);
   const hasRolledOut = (needed: number): boolean => !isRolling && count("status", "readyReplicas") >= Math.min(needed, replicas);
+  const mistyped = new Set(keysWithMistypedPrefix(annotations));
   const isUnknown = (key: string): boolean => key.startsWith(PREFIX) && key !== ADOPTED && !SETTINGS.includes(key);
   return {
     kind,
@@ -97,7 +99,7 @@ export function readWorkload(value: unknown): WorkloadFacts {
     optsIn: optsIn(annotations, labels) || template.optsIn,
     ownSettings: readOwnSettings(annotations, labels),
     namesGroup: parseSettings(annotations, labels).settings.cluster !== "",
-    unknownAnnotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => isUnknown(key))),
+    unknownAnnotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => isUnknown(key) || mistyped.has(key))),
     record: readRecord(annotations[ADOPTED], hasRolledOut),
     recordText: annotations[ADOPTED],
     replicas,

@@ -6,6 +6,7 @@ import { isInline, siblingsOf } from "../../model/pool.ts";
 import { lacksModel, siblingSize } from "../../model/sibling-spec.ts";
 import { claimWayOf } from "./claim-per-pod.ts";
 import { guardWarnings } from "./guard-warnings.ts";
+import { memoryWarnings } from "./memory-warnings.ts";
 import { runsPlain, type WorkloadChange } from "./transition.ts";
 
 /** How many pods of each role a group needs to survive the loss of one. */
@@ -84,9 +85,12 @@ export function shrinkWarnings(
 }
 
 /** What is doubtful about the workload itself. Such a warning is given once, with the change that causes it. */
-export function standingWarnings({ workload, settings, storage, isInGroup }: WorkloadChange, replicas: number): string[] {
+export function standingWarnings(
+  { workload, template, settings, storage, isInGroup }: WorkloadChange,
+  replicas: number,
+): string[] {
   if (!isInGroup) return [];
-  const warnings = [...guardWarnings(settings, replicas)];
+  const warnings = [...guardWarnings(settings, replicas), ...memoryWarnings(template)];
   // A `none` that an adoption has derived changes nothing for the user, and `doctor` lists that risk.
   const isChosen = (workload.ownSettings[ANNOTATION.auth] ?? workload.template.annotations[ANNOTATION.auth]) === "none";
   if (isChosen && workload.record.settings[ANNOTATION.auth] === undefined)

@@ -7,6 +7,8 @@ import { parse, stringify } from "yaml";
 import { EXIT } from "../../../cli/exit.ts";
 import { explainCommand } from "../../../cli/inject/explain-command.ts";
 import { injectCommand, uninjectCommand } from "../../../cli/inject/inject-command.ts";
+import { injectWorkload } from "../../../webhook/workload/workload.ts";
+import { contextAt } from "../webhook/support.ts";
 
 const GROUP = readFileSync(join(import.meta.dirname, "../../../manifests/examples/quickstart.yaml"), "utf8");
 const SERVICE = "apiVersion: v1\nkind: Service\nmetadata: { name: other }\n";
@@ -103,4 +105,46 @@ test("explain says what the added containers request", async () => {
   expect((await run("explain", [GROUP])).out).toMatch(
     /redis-ha-sentinel .*requests cpu 20m and memory 32Mi, limits memory 128Mi/,
   );
+});
+
+function manifest(annotations: object, server: object = {}, pod: object = {}): string {
+  const labels = { app: "jobs" };
+  const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "redis:7", ...server }], ...pod } };
+  const metadata = { name: "jobs", namespace: "shop", annotations };
+  return stringify({
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: { selector: { matchLabels: labels }, template },
+  });
+}
+
+const JOBS = { "redis-ha.io/cluster": "jobs" };
+const limited = (maxmemory: string): object => ({ args: ["--maxmemory", maxmemory], resources: { limits: { memory: "1Gi" } } });
+
+test.each<[says: string, text: string, code: number]>([
+  ["kubectl -n shop annotate deployment jobs redis-ha.io/cluster=jobs redis-ha.io/replicas=3", manifest({}), EXIT.ok],
+  ["redis-ha.io/auth: none", manifest({}), EXIT.ok],
+  ["not changed", manifest({}, { image: "oliver006/redis_exporter" }), EXIT.ok],
+  [
+    "redis-ha refuses Deployment shop/jobs; one thing to change:\n- spec.hostNetwork",
+    manifest(JOBS, {}, { hostNetwork: true }),
+    EXIT.refused,
+  ],
+  ["\n- spec.hostNetwork", manifest({}, {}, { hostNetwork: true }), EXIT.ok],
+  ["at its memory limit of 1024 MiB", manifest(JOBS, limited("3gb")), EXIT.ok],
+  ["512Mi: the server will not start", manifest(JOBS, limited("512Mi")), EXIT.ok],
+  ["did you mean redis-ha.io/cluster?", manifest({ "redis-ha/cluster": "jobs" }), EXIT.ok],
+  ["(default) shop.jobs", manifest(JOBS), EXIT.ok],
+  ["metadata.name is missing", manifest(JOBS).replace("  name: jobs\n", ""), EXIT.refused],
+])("explain says %j", async (says, text, code) => {
+  expect(await run("explain", [text], "--settings")).toMatchObject({ code, out: expect.stringContaining(says) });
+});
+
+test("the webhook warns of a mistyped prefix, and not of another program's annotation or a maxmemory that fits", () => {
+  const annotations = { ...JOBS, "redis-ha.io/replicas": "3", "redisha.io/tls": "secret:tls", "prometheus.io/port": "1" };
+  const { warnings } = injectWorkload(parse(manifest(annotations, limited("512mb"))), contextAt());
+  expect(warnings.filter((text) => /did you mean|maxmemory/.test(text))).toEqual([
+    "redisha.io/tls has no effect: did you mean redis-ha.io/tls?",
+  ]);
 });
