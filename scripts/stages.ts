@@ -127,6 +127,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
         REDIS_HA_ADOPTION: "all",
         REDIS_HA_FILES: "all",
         REDIS_HA_HELLO: "all",
+        REDIS_HA_STOPS: "all",
         REDIS_HA_USERS: "all",
       }),
     },

@@ -7,9 +7,11 @@
 
 #include "client.h"
 #include "clock.h"
+#include "direct.h"
 
 enum { ASKS_ROLE = 'r', ASKS_PAUSE = 'p', ASKS_TITLE = 't', ASKS_STANDING = 's' };
 
+/* Stays closed if the guard can ask directly. */
 static struct client server;
 /* The role in the last reply. It is known before a pause is needed, because a replica must not be paused. */
 static bool is_master;
@@ -36,6 +38,12 @@ static struct {
   bool is_own_known;
   long asked_at;
 } title = {.standing = "good"};
+
+static bool ask_server(char kind, const char *commands) {
+  return can_ask_directly() ? ask_directly(kind, commands) : ask(&server, kind, commands);
+}
+
+static char *next_server_reply(char *kind) { return can_ask_directly() ? next_direct_reply(kind) : next_reply(&server, kind); }
 
 static const char *wanted_title(void) {
   static char wanted[TEXT / 8];
@@ -93,7 +101,7 @@ static void take_title(char *reply) {
   if (mark != NULL) *mark = '\0';
   title.is_own_known = strlen(own) < sizeof title.own;
   if (title.is_own_known) strcpy(title.own, own);
-  if (strcmp(title.stored, wanted_title()) != 0 && write_report_command(commands) > 0) ask(&server, ASKS_TITLE, commands);
+  if (strcmp(title.stored, wanted_title()) != 0 && write_report_command(commands) > 0) ask_server(ASKS_TITLE, commands);
 }
 
 /* Handles the replies that have arrived. Returns whether the connection has just turned out to be closed. */
@@ -101,7 +109,7 @@ static bool take_replies(replication_reader *read_replication) {
   static int failures;
   bool has_failed = false;
   char kind, *reply;
-  while ((reply = next_reply(&server, &kind)) != NULL) {
+  while ((reply = next_server_reply(&kind)) != NULL) {
     if (kind == ASKS_TITLE) {
       take_title(reply);
     } else if (strstr(reply, "\nrole:") != NULL) {
@@ -132,19 +140,20 @@ void talk_to_server(bool is_urgent, bool can_arm, replication_reader *read_repli
   if (take_replies(read_replication)) asked_at = 0;
   long interval = can_arm && (is_urgent || hold.cause != NULL) ? REPEAT : can_arm ? CHECK : RARE_CHECK;
   /* The server starts after the guard, so even the first attempt waits. */
-  if (server.pid == 0 && tick - server.opened_at >= (server.opened_at == 0 ? CHECK : interval)) open_client(&server, NULL);
+  bool lacks_client = server.pid == 0 && !can_ask_directly();
+  if (lacks_client && tick - server.opened_at >= (server.opened_at == 0 ? CHECK : interval)) open_client(&server, NULL);
   /* The master refuses writes until the guards of its replicas have noticed their full copy. */
   if (can_arm && !is_master && interval > REPLICA_CHECK) interval = REPLICA_CHECK;
   if (watched_at >= tick - 1 && interval > WORKING / 2) interval = WORKING / 2;
   if (hold.cause != NULL && is_master) {
     char commands[TEXT];
     sprintf(commands, "client pause %d write\nconfig get min-replicas-to-write\ninfo replication", PAUSE * TICK_MS);
-    if (tick - paused_at >= REPEAT && ask(&server, ASKS_PAUSE, commands)) paused_at = tick;
-  } else if (tick - asked_at >= interval && ask(&server, ASKS_ROLE, "info replication")) {
+    if (tick - paused_at >= REPEAT && ask_server(ASKS_PAUSE, commands)) paused_at = tick;
+  } else if (tick - asked_at >= interval && ask_server(ASKS_ROLE, "info replication")) {
     asked_at = tick;
   }
   bool is_title_due = strcmp(wanted_title(), title.stored) != 0 && tick - title.asked_at >= CHECK;
-  if (is_title_due && ask(&server, ASKS_TITLE, "config get proc-title-template")) title.asked_at = tick;
+  if (is_title_due && ask_server(ASKS_TITLE, "config get proc-title-template")) title.asked_at = tick;
 }
 
 void show_state(const char *state, int connected, int peers) {
@@ -156,7 +165,7 @@ void show_standing(const char *standing) { title.standing = standing; }
 bool ask_with_replication(const char *commands) {
   char request[2 * TEXT];
   snprintf(request, sizeof request, "%s\ninfo replication", commands);
-  return ask(&server, ASKS_STANDING, request);
+  return ask_server(ASKS_STANDING, request);
 }
 
 void watch_replies(void) { watched_at = tick; }

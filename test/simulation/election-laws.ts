@@ -13,11 +13,6 @@ import type { RedisServer } from "./servers/redis.ts";
 
 /** The time in ms that a guard may need to take its server out of the elections. */
 const STEPS_DOWN_MS = 2000;
-/**
- * A stopped server steps down only when it runs again, and first answers the sentinels' old questions. They can elect it
- * until their next INFO, and the guard's pause delays their command. Both together take up to this many ms.
- */
-const SEEN_AFTER_STOP_MS = 2500;
 /** The time in ms within which a master that has stepped down must be back. A lost election alone lasts 10 s. */
 const RESUMED_MS = 15_000;
 /** A sentinel that votes for a peer begins the 10 s of its own lost election anew. A master waits for that (docs/guard.md). */
@@ -96,8 +91,7 @@ export class ElectionLaws {
     const reign = this.#lastReign();
     if (reign === undefined || contains(server.head, reign.firstEntry)) return undefined;
     const wasAway = this.#group.ledger.troubles.of(server).some(({ kind, from, to }) => {
-      const hasRunSince = this.#group.world.now - to >= SEEN_AFTER_STOP_MS;
-      const isNoticed = kind === "cut off" || (kind === "frozen" && !this.#hasBusyServers && hasRunSince);
+      const isNoticed = kind === "cut off" || (kind === "frozen" && !this.#hasBusyServers);
       const isLongEnough = Math.min(to, this.#group.world.now) - from >= STEPS_DOWN_MS;
       return isNoticed && isLongEnough && from <= reign.at && reign.at <= to && guardOf(server)?.wasArmedAt(from) === true;
     });

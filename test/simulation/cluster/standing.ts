@@ -84,10 +84,13 @@ export class Standing {
     this.#connected = connected;
     this.#apartMs = isApart && this.#seen.isMaster ? this.#apartMs + GUARD.tickMs : 0;
     if (isApart) this.#stepDown();
-    if (answers) {
+    const send = (): void => {
       this.#sendCommands(needed);
       this.#report(state, connected);
-    }
+    };
+    if (answers) send();
+    // The commands wait in the guard's socket, which the server reads before the sentinels' new connections (direct.h).
+    else if (isApart) this.#server.proc.firstAfterThaw = send;
     this.#askTask(isApart);
   }
 

@@ -93,9 +93,14 @@ export class Proc {
     this.#state = state;
   }
 
+  /** Runs once, before the events that have waited for `thaw`. */
+  firstAfterThaw: (() => void) | undefined;
+
   thaw(): void {
     if (!this.frozen) return;
     this.#state = undefined;
+    if (this.firstAfterThaw !== undefined) this.#held.unshift(this.firstAfterThaw);
+    this.firstAfterThaw = undefined;
     for (const run of this.#held.splice(0)) this.world.schedule(0, run, this);
   }
 
