@@ -1,5 +1,6 @@
 /** The faults of the benchmark: how each one is caused and undone. */
 import { PATH } from "../../kube/paths.ts";
+import type { Pod } from "../../kube/types.ts";
 import { heal, partition, poweroff, poweron } from "../../scripts/cluster/cluster.ts";
 import { signal } from "../../scripts/driver/k8s.ts";
 import type { Stack } from "./stack.ts";
@@ -43,6 +44,16 @@ const redisSignal =
   (name: NodeJS.Signals) =>
   async ({ stack, pod }: Victim): Promise<void> =>
     await signal(stack.k8s, stack.namespace, pod, "redis", name);
+
+/** Gives the pod's image another spelling of its name. The kubelet then restarts the container, as it does for a resize. */
+async function restartContainer(victim: Victim): Promise<void> {
+  const { stack, pod } = victim;
+  const { spec } = await stack.k8s.kube.get<Pod>(PATH.pods(stack.namespace, pod));
+  const image = spec?.containers.find(({ name }) => name === "redis")?.image ?? "";
+  const shortName = image.replace(/^docker\.io\//, "");
+  if (/^[^/]*[.:][^/]*\//.test(shortName)) throw new Error(`the fault restart needs an image of docker.io, not ${image}`);
+  await kubectl(victim, "set", "image", `pod/${pod}`, `redis=${shortName === image ? `docker.io/${image}` : shortName}`);
+}
 
 const PLAIN = {
   kill9: { what: "kill -9 of the master's process", kind: "sudden", endsProcess: true, make: redisSignal("SIGKILL") },
@@ -95,6 +106,13 @@ const PLAIN = {
     endsProcess: true,
     extra: true,
     make: async (victim) => await kubectl(victim, "delete", "pod", victim.pod, "--force", "--grace-period=0", "--wait=false"),
+  },
+  restart: {
+    what: "the kubelet restarts the master's container",
+    kind: "planned",
+    endsProcess: true,
+    extra: true,
+    make: restartContainer,
   },
   rollout: {
     what: "kubectl rollout restart of the whole group",

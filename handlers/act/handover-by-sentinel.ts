@@ -51,7 +51,11 @@ export async function bySentinel(
     successor = await untilMaster(context, action.candidates, 0);
   }
   if (successor === undefined)
-    return { done: false, why: unanswered ?? `Sentinel promoted no replica within ${TRANSFER.bySentinelMs.promotion} ms` };
+    return {
+      done: false,
+      why: unanswered ?? `Sentinel promoted no replica within ${TRANSFER.bySentinelMs.promotion} ms`,
+      asked: sentinel,
+    };
   stopwatch.mark("promoted");
   const master = serverOf(context, successor);
   const followers = othersThan(successor, action);

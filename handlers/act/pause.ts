@@ -1,5 +1,5 @@
 /** Pauses and holds the writes of a server. Only this file ends a pause, by the rules of model/hold.ts. */
-import type { Address, PauseState } from "../../model/facts.ts";
+import type { Address, MemberFact, PauseState } from "../../model/facts.ts";
 import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../../model/hold.ts";
 import { livingSentinels, sameAddress } from "../../model/members.ts";
 import type { PauseAction, UnpauseAction } from "../../model/plan.ts";
@@ -23,6 +23,8 @@ import { pauseFor } from "./demote.ts";
 import { askSentinel } from "./hello.ts";
 
 const newest = new WeakMap<Link, Pause>();
+/** For a paused master, the UID of the pod whose sentinel may still run a failover that it was asked for. */
+const askedSentinels = new WeakMap<Link, string>();
 
 export const pauseState = (link: Link | undefined): PauseState => (link && newest.get(link)?.state) ?? "possible";
 
@@ -73,6 +75,20 @@ export class Pause {
     return !(answers.at(-1) instanceof Error);
   }
 
+  /** Keeps this pause, and those that replace it, while this sentinel is silent. Its failover needs no votes. */
+  keepUntilAnswerOf({ pod }: MemberFact): void {
+    askedSentinels.set(this.link, pod.uid);
+  }
+
+  /** @param answers those of `livingSentinels` */
+  #isAskedSentinelSilent(answers: readonly SentinelAnswer[]): boolean {
+    const members = this.#member === undefined ? [] : livingSentinels(this.#member.context.facts);
+    const asked = askedSentinels.get(this.link);
+    return members.some(
+      ({ pod, sentinel }, at) => pod.uid === asked && answers[at] === "silent" && sentinel?.state !== "refused",
+    );
+  }
+
   /**
    * Tries once to end the pause; the policy `unfinished` tries again. The caller must have completed or undone its change.
    * @param former the master that this server has just replaced. A sentinel that still names it knows nothing newer
@@ -85,9 +101,11 @@ export class Pause {
     const answers = isReplica || this.#member === undefined ? [] : await askSentinels(this.#member.context);
     const sentinels = answers.map((one) => (one !== "silent" && sameAddress(one.master?.address, former) ? {} : one));
     const isOwner = this.isOwn && (isReplica || !hookMayNeedPause(mark));
-    const why = whyPauseStays({ isOwner, isReplica, address, sentinels, mayHaveSuccessor: false });
+    const mayHaveSuccessor = this.#isAskedSentinelSilent(answers);
+    const why = whyPauseStays({ isOwner, isReplica, address, sentinels, mayHaveSuccessor });
     this.#abandonedAt = performance.now();
     if (why !== undefined) return refused(`the pause of ${address.ip} stays, because ${why}`);
+    askedSentinels.delete(link);
     const setting = this.#member === undefined ? [] : [["CONFIG", "SET", MAX_LAG, String(this.#member.maxLagS)]];
     const [answer] = await link.all([["CLIENT", "UNPAUSE"], ...setting], TRANSFER.answerMs);
     this.#hasEnded = !(answer instanceof Error);

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { memberAt, ownRedis } from "../../model/members.ts";
 import { minReplicasOf } from "../../model/min-replicas.ts";
+import { isEnding } from "../../model/stopping.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { ActContext, Server } from "./context.ts";
 import { Pause } from "./pause.ts";
@@ -25,7 +26,7 @@ export interface Prepared {
 export async function prepareSuccessor(context: ActContext, master: Server, followers: readonly MemberFact[]): Promise<Prepared> {
   const needed = replicasNeeded(context, master);
   // A deleted replica can end before the old master takes its place.
-  const staying = followers.filter(({ pod }) => !pod.terminating && !pod.orphan).length;
+  const staying = followers.filter((member) => !isEnding(member)).length;
   const deadline = performance.now() + (staying < needed ? 0 : TRANSFER.attachMs);
   for (;;) {
     const fields = await replicationOf(master.link);

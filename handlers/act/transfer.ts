@@ -65,6 +65,8 @@ export interface NotPromoted {
   readonly why: string;
   /** servers that may be a master now, or may no longer follow the old master */
   readonly changed?: readonly Server[];
+  /** a sentinel that was asked for a failover, and may carry it out late */
+  readonly asked?: MemberFact | undefined;
 }
 
 /** There is a new master. `routed` says whether the Service was moved. */
@@ -185,8 +187,9 @@ async function isKept(context: ActContext, plan: Transfer, { master, record }: P
 async function goBack(
   pause: Pause,
   { sentinels }: Transfer,
-  { why, changed = [] }: Omit<NotPromoted, "done">,
+  { why, changed = [], asked }: Omit<NotPromoted, "done">,
 ): Promise<NotTransferred> {
+  if (asked !== undefined) pause.keepUntilAnswerOf(asked);
   if (!pause.isOwn) return { done: false, result: refused(NOT_LEADING) };
   // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.
   await Promise.all([sentinels.length > 0 && pause.start(), pointTo(changed, pause.address)]);

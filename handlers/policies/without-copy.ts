@@ -21,6 +21,7 @@ import { ANNOTATION } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings.ts";
+import { isEnding } from "../../model/stopping.ts";
 import { REPLICATION } from "../../model/timing.ts";
 import type { Policy } from "./policy.ts";
 import { countedByRedis, replicasWithData } from "./replica-count.ts";
@@ -38,7 +39,7 @@ export function neededReplicas(facts: GroupFacts, master: RedisMember, strict: n
 function mayLower(facts: GroupFacts, { member, redis }: RedisMember): boolean {
   const isChosenByUser = member.pod.settings.minReplicasToWrite !== undefined || (redis.report?.minReplicas ?? 0) > 0;
   const guardRaisesAgain = redis.guard?.standing === "good" && KNOWS_GROUP.has(redis.guard.state);
-  if (isChosenByUser || !guardRaisesAgain || member.pod.terminating || masterMayBeChanging(facts)) return false;
+  if (isChosenByUser || !guardRaisesAgain || isEnding(member) || masterMayBeChanging(facts)) return false;
   const address = addressOf(member);
   return address !== undefined && sentinelsReaching(facts, address).length >= livingMajority(facts);
 }

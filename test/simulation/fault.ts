@@ -20,6 +20,8 @@ export type Fault = { readonly at: number } & (
     }
   | { readonly kind: "freeze sentinel"; readonly target: Target; readonly ms: number }
   | { readonly kind: "delete pod"; readonly target: Target }
+  /** the kubelet stops the Redis container and starts it again, as for a resize */
+  | { readonly kind: "restart redis"; readonly target: Target }
   | { readonly kind: "force delete pod"; readonly target: Target }
   | { readonly kind: "power off"; readonly target: Target; readonly ms: number }
   /**
@@ -106,6 +108,7 @@ export type Fault = { readonly at: number } & (
 /** The faults that are planned maintenance. They must lose no write, even if they stop the master's process. */
 const PLANNED: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "delete pod",
+  "restart redis",
   "delete sentinel",
   "ask for a handover",
   "drain",

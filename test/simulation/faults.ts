@@ -133,6 +133,9 @@ export class Faults {
       case "delete pod":
         this.#pod(fault.target)?.deleteGracefully();
         return;
+      case "restart redis":
+        this.#pod(fault.target)?.restartGracefully();
+        return;
       case "force delete pod":
         this.#pods.deleteByForce(this.#pod(fault.target));
         return;

@@ -61,7 +61,7 @@ export class Containers {
       maxLagS: minReplicasMaxLagS,
       leastReplicas: minReplicasToWrite,
       lastingFiles: this.#pod.hasClaim ? this.#pod.disk.kind : "none",
-      isStopping: () => this.#pod.ending,
+      isStopping: () => this.#pod.ending || this.#pod.terminatedAt !== undefined,
       sentinels: () => {
         const slice = api.get("endpointslices", NAMESPACE, `${settings.cluster}-sentinel-slice`);
         const all = ((slice?.endpoints as { addresses: string[] }[] | undefined) ?? []).flatMap(({ addresses }) => addresses);

@@ -23,7 +23,7 @@ export interface PodState {
   readonly replaced: boolean;
   readonly site: Site | undefined;
   readonly ending: boolean;
-  /** when the kubelet began to end the pod, in simulated time */
+  /** when the kubelet began to end the pod or its Redis container, in simulated time */
   readonly terminatedAt: number | undefined;
   readonly gone: boolean;
   readonly object: Thing | undefined;

@@ -249,6 +249,26 @@ export class SimPod implements PodState {
     script.after(50 + world.random.next() * 150, () => void preStop(pod, settings.graceS * 1000).then(end));
   }
 
+  /** Runs preStop, stops Redis, and starts its container again. The Pod object shows nothing until Redis has ended. */
+  restartGracefully(): void {
+    const { world, settings } = this.#shared;
+    const { redis } = this;
+    if (redis?.proc.alive !== true || this.#ending || this.terminatedAt !== undefined) return;
+    this.terminatedAt = world.now;
+    const { proc: script, pod } = this.#containers.script("prestop");
+    redis.proc.onKill(() => {
+      script.kill();
+      if (!this.#ending) this.terminatedAt = undefined;
+    });
+    const stop = (): void => {
+      if (!redis.proc.alive) return;
+      this.#shared.ending(redis, this);
+      if (!redis.proc.frozen) redis.files.save();
+      this.killRedis();
+    };
+    script.after(100, () => void preStop(pod, settings.graceS * 1000).then(() => world.schedule(20, stop)));
+  }
+
   /** Sends SIGTERM, and SIGKILL after `graceMs`. */
   #endLargeServer(redis: RedisServer, graceMs: number): void {
     const { world } = this.#shared;
