@@ -4,11 +4,11 @@ import type { Kube } from "../kube/client.ts";
 import { isConflict, isNotFound } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
 import type { Deployment, ObjectRef, Pod } from "../kube/types.ts";
+import { ADVICE } from "../model/advice/catalogue.ts";
 import { steadyNow } from "../model/clock.ts";
 import { isRollingOut, pendingReplicas } from "../model/growth.ts";
 import { LABEL } from "../model/names.ts";
 import { REASON, type Reason } from "../model/reasons.ts";
-import { shell } from "../model/shell.ts";
 import { short } from "../model/short.ts";
 import type { Logger } from "../report/log.ts";
 import type { Reporter } from "../report/report.ts";
@@ -98,7 +98,7 @@ export async function grow(
     if (isConflict(error) || signal.aborted) return false;
     if (replicas === undefined || isNotFound(error)) log.debug({ err: error, namespace, name }, "a Deployment could not be read");
     else {
-      const command = shell`kubectl -n ${namespace} scale deployment ${name} --replicas=${replicas}`;
+      const command = ADVICE.scale({ namespace, kind: "deployment", name }, replicas).text;
       report(
         REASON.Stalled,
         `Deployment ${name} has 1 of ${replicas} pods. Run: ${command}. redis-ha could not: ${messageOf(error)}`,

@@ -2,8 +2,9 @@
  * Keeps a controller from deleting a master while no pod that stays has the data, because a copy can take longer than any
  * grace period (docs/design/admission.md). The controller tries again by itself. Pure.
  */
+
+import { ADVICE } from "../model/advice/catalogue.ts";
 import { LABEL, MAX_NAME_LENGTH, MAY_END } from "../model/names.ts";
-import { shell } from "../model/shell.ts";
 import { workloadOfPod } from "../model/workload-of.ts";
 import { asNumber, asString, at, field, type JsonObject, objects, stringMap } from "./json.ts";
 import type { ReviewRequest } from "./review.ts";
@@ -51,7 +52,7 @@ export function whyPodStays(
   const name = asString(at(pod, "metadata", "name"))?.slice(0, MAX_NAME_LENGTH) ?? "";
   return (
     `redis-ha keeps pod ${name} until a pod that stays has copied its data. Kubernetes then deletes it. ` +
-    `To end it now, which can lose the data, run: ${shell`kubectl -n ${namespace} delete pod ${name}`}`
+    `To end it now, which can lose the data, run: ${ADVICE.giveUpLastPod(namespace, name).text}`
   );
 }
 

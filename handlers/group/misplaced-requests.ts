@@ -4,9 +4,9 @@
  */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { REQUEST, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { serviceFact } from "../service/service-fact.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { requestsOn } from "./refused-requests.ts";
@@ -43,7 +43,7 @@ export async function answerMisplacedRequests(options: GroupOptions, notifier: G
         () => false,
       );
     if (key === REQUEST.handover && (await annotate())) continue;
-    const command = shell`kubectl -n ${group.namespace} annotate service ${master} ${`${key}=${value}`}`;
+    const command = ADVICE.requestOnMasterService(group.namespace, master, `${key}=${value}`).text;
     notifier.reportAlsoOn(
       { apiVersion: "v1", kind: "Service", namespace: group.namespace, name, uid },
       REASON.RequestRefused,

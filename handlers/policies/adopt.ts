@@ -4,6 +4,7 @@
  * deleting the old pod. A release does the reverse after the user removes the annotation.
  */
 
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { hasCaughtUp } from "../../model/caught-up.ts";
 import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
@@ -185,9 +186,7 @@ function wasReplica(facts: GroupFacts, { member, redis }: RedisMember, source: O
 /** Asks the user which data to keep, because pods of a StatefulSet are masters with different data. */
 function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readonly OutsiderFact[]): Step {
   const { ip, port } = first.address;
-  const commands = rivals.map(
-    ({ pod }) => shell`kubectl -n ${facts.group.namespace} exec ${pod} -- redis-cli replicaof ${ip} ${port}`,
-  );
+  const commands = rivals.map(({ pod }) => ADVICE.followOtherSource(facts.group.namespace, pod, ip, port).text);
   return waiting(
     REASON.Adopting,
     `${listed([first, ...rivals].map(({ pod }) => pod))} run without redis-ha and have different data, but a group has one master. ` +
@@ -196,8 +195,7 @@ function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readon
 }
 
 /** Names the pods and not their workload, because a StatefulSet does not replace a pod that is not Ready. */
-const toStartEmpty = ({ group }: GroupFacts): string =>
-  `To give up that data, run: ${shell`kubectl -n ${group.namespace} annotate --overwrite pods -l ${`${LABEL.cluster}=${group.cluster}`} ${`${ANNOTATION.adoption}=start-empty`}`}`;
+const toStartEmpty = ({ group }: GroupFacts): string => ADVICE.startEmpty(group).text;
 
 /**
  * Whether only an outsider can still have the data: the recorded master had no volume, and no server of the group has

@@ -1,10 +1,10 @@
 /** Halts a group in which no server starts because of damaged files, and names the repair that loses least. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type Damage, damageOf, repairRequest } from "../../model/damage.ts";
 import type { GroupFacts, MemberFact, PodFact } from "../../model/facts.ts";
 import { redisMembers, redisUp } from "../../model/members.ts";
-import { REPAIR } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { RECOVERY } from "../../model/timing.ts";
 import { halted, NOTHING, type Policy } from "./policy.ts";
@@ -61,7 +61,7 @@ function damagedPods(facts: GroupFacts): Damaged[] {
 function advice({ group }: GroupFacts, [best]: readonly Damaged[]): string {
   if (best === undefined) return "";
   const { pod, damage } = best;
-  const command = shell`kubectl -n ${group.namespace} annotate --overwrite pod ${pod.name} ${REPAIR}=${repairRequest(damage)}`;
+  const command = ADVICE.repairFiles(group.namespace, pod.name, repairRequest(damage)).text;
   if (damage.keptBytes === 0)
     return `No repair can keep any data. Restore a volume, or set the files of ${pod.name} aside and start it empty: ${command}`;
   return (

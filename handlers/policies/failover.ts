@@ -2,6 +2,8 @@
  * Promotes a replica as soon as the master's process is proven dead, instead of waiting for down-after. A timeout alone
  * is no proof. `freshest` in act/promote.ts makes the final choice among the candidates.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { usesHello } from "../../model/announcement.ts";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import {
@@ -22,7 +24,6 @@ import {
 import type { Memory } from "../../model/memory.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { wayOf } from "./attempts.ts";
@@ -200,7 +201,7 @@ function waitForOtherSide({ facts }: Context, lost: Address): Step | undefined {
   if (couldVote < majority(facts) || awaited.length === 0) return undefined;
   const message =
     `redis-ha promotes no replica until it reaches ${listed(awaited.map(nameOf))}, which may have newer writes behind a network partition. ` +
-    `If such a pod is gone for good, run: ${shell`kubectl -n ${facts.group.namespace} delete pod ${awaited[0]?.pod.name ?? ""} --force`}. ` +
+    `If such a pod is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, awaited[0]?.pod.name ?? "").text}. ` +
     `Or give up these writes, and choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }

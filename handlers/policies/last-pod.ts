@@ -2,6 +2,8 @@
  * The first part of the way back. The webhook refuses the deletion of the group's last pod until this policy marks the
  * pod, so the copy may take as long as it needs. The policy `release` then moves the role within the grace period.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { hasCaughtUp, type RecentOffsets } from "../../model/caught-up.ts";
 import { withHelp } from "../../model/causes.ts";
 import { copyState, withFirstRewrite } from "../../model/data-state.ts";
@@ -10,7 +12,6 @@ import { addressOf, type RedisMember, redisMembers, sameAddress } from "../../mo
 import { ANNOTATION } from "../../model/names.ts";
 import type { Action, Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { copyToHeir } from "./adopt.ts";
 import { heir } from "./copy-pair.ts";
@@ -60,7 +61,7 @@ function obstacleOf(facts: GroupFacts, { redis, address, createdAt }: OutsiderFa
 }
 
 function stalled({ group }: GroupFacts, successor: OutsiderFact, { member }: RedisMember, obstacle: string): Notice {
-  const giveUp = shell`kubectl -n ${group.namespace} delete pod ${member.pod.name}`;
+  const giveUp = ADVICE.giveUpLastPod(group.namespace, member.pod.name).text;
   return {
     reason: REASON.Stalled,
     message: withHelp(

@@ -1,4 +1,6 @@
 /** Warns of each limit that a running server is close to or has reached. Plans no actions. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type RepeatedMessage, type Usage, withHelp } from "../../model/causes.ts";
 import type { PodFact, RedisUp } from "../../model/facts.ts";
 import { redisUp } from "../../model/members.ts";
@@ -15,8 +17,8 @@ const WARN_AT = { container: 0.8, server: 0.9 } as const;
 const MARGIN = 0.05;
 
 export const HELP = {
-  maxmemory: "delete keys, or raise maxmemory and the container's memory limit. For a cache, set maxmemory-policy allkeys-lru",
-  maxclients: "raise maxclients, or make the clients' connection pools smaller",
+  maxmemory: ADVICE.makeRoomInMemory().text,
+  maxclients: ADVICE.allowMoreClients().text,
 } as const;
 
 /** Whether a server uses so much of maxmemory or maxclients that it gets a warning. */

@@ -1,8 +1,9 @@
 /** Keeps an old claim of a pool from winning over a newer one (docs/design/claims.md). Pure. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupFacts, PoolFact } from "../../model/facts.ts";
 import type { RedisMember } from "../../model/members.ts";
 import { isSibling } from "../../model/pool.ts";
-import { shell } from "../../model/shell.ts";
 import { passedOverForRepair } from "./damaged-files.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { isRepaired } from "./rank-for-recovery.ts";
@@ -25,7 +26,7 @@ export function awaitedClaim(facts: GroupFacts, up: readonly RedisMember[]): str
   if (passedOverForRepair(facts).some(({ volume }) => volume === claim)) return undefined;
   const help = facts.members.some(({ pod }) => pod.volume === claim)
     ? "Let its pod start"
-    : `The next new pod gets it: ${shell`kubectl -n ${facts.group.namespace} delete pod`} POD`;
+    : ADVICE.freePodForClaim(facts.group.namespace).text;
   return `the claim ${claim} has the newest data, and no server of the group runs on it. ${help}. To give up that data: ${toChoose(facts)}`;
 }
 

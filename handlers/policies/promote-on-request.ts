@@ -2,19 +2,20 @@
  * Handles the annotation `redis-ha.io/promote: <pod>`, which a user sets on the master Service. If the group has no
  * confirmed master, this policy promotes that pod and removes the annotation.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { hasArchiver } from "../../model/archive-settings.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../model/members.ts";
 import { REQUEST } from "../../model/names.ts";
 import { plural } from "../../model/plural.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
 /** Returns the kubectl command that requests a promotion. Messages suggest this command to the user. */
 export const toChoose = ({ group, masterService }: GroupFacts, pod = "POD"): string =>
-  shell`kubectl -n ${group.namespace} annotate service ${masterService?.name ?? ""} ${REQUEST.promote}=${pod}`;
+  ADVICE.chooseMaster(group.namespace, masterService?.name ?? "", pod).text;
 
 export const promoteOnRequest: Policy = (context): Step => {
   const { facts, found } = context;

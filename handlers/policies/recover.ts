@@ -3,6 +3,7 @@
  * freshest data, or waits and reports what is missing (law 5 in docs/principles.md).
  */
 
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { isRestartingToLoad } from "../../model/deferred-load.ts";
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
@@ -27,7 +28,6 @@ import {
 import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { BOOTSTRAP, RECOVERY } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
@@ -339,7 +339,7 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
   const { name } = silent.pod;
   const message =
     `the last master ${nameOf(silent)} does not answer, but may still accept writes, so redis-ha promotes no other pod. ` +
-    `If ${name} is gone for good, run: ${shell`kubectl -n ${facts.group.namespace} delete pod ${name} --force`}. Or choose a master: ${toChoose(facts)}`;
+    `If ${name} is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }
 

@@ -3,13 +3,14 @@
  * Sentinel's `+switch-master` event does not move the Service directly. It only starts a round (handlers/group/loop.ts).
  * This policy plans the move, and `writeRoute` (act/route-service.ts) patches the selector and the master record.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { whyNotRouted } from "../../model/master-selector.ts";
 import { memberAt, nameOf, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LABEL } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { ROUTING } from "../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -70,7 +71,7 @@ export const route: Policy = (context): Step => {
   const old = previous === undefined || sameAddress(previous, found.address) ? undefined : previous;
   const message = repaired
     ? `${service.selectorWriter ?? "another program"} changed the selector of Service ${service.name} (${wrong}); redis-ha sets it back to master ${pod.name}. ` +
-      `Remove spec.selector from what that program writes. To find the program, run: ${shell`kubectl -n ${facts.group.namespace} get service ${service.name} -o yaml --show-managed-fields`}`
+      ADVICE.findSelectorWriter(facts.group.namespace, service.name).text
     : `Service ${service.name} leads to ${nameOf(found.member)}, the master of epoch ${found.epoch}${old === undefined ? "" : `; it led to ${memberAt(facts, old)?.pod.name ?? old.ip} before`}`;
   const notices: Notice[] = repaired ? [{ reason, message }] : [];
   const moved = routed ? memory.moved : nextMove(context);

@@ -1,13 +1,13 @@
 /** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
 
 import { adviceForRefusal } from "../../model/advice/by-words.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type FailedCreate, type Obstacle, type PodProgress, type RepeatedMessage, withHelp } from "../../model/causes.ts";
 import { dataState } from "../../model/data-state.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { lastAnswer, ownRedis } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { withValue } from "./limits.ts";
 import type { Context, Policy } from "./policy.ts";
@@ -128,7 +128,7 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | 
   const { pod } = member;
   const { namespace } = facts.group;
   if (pod.terminating) {
-    const force = shell`kubectl -n ${namespace} delete pod ${pod.name} --force`;
+    const force = ADVICE.forceDeletePod(namespace, pod.name).text;
     return {
       kind: "terminating",
       words: "it is still terminating after its grace period",
@@ -155,10 +155,9 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | 
 
 function silent({ group }: GroupFacts, member: MemberFact): Cause {
   const { pod } = member;
-  const describe = shell`kubectl -n ${group.namespace} describe pod ${pod.name}`;
   if (pod.ip === undefined) {
     const words = pod.node === undefined ? "no scheduler has taken it" : `the kubelet of node ${pod.node} has not started it`;
-    return { kind: "pending", words, help: `check its schedulerName and its node: ${describe}` };
+    return { kind: "pending", words, help: ADVICE.checkScheduler(group.namespace, pod.name).text };
   }
   const isRedis = pod.hasRedis && ownRedis(member) === undefined;
   const server = isRedis ? `its Redis on port ${pod.port}` : "its sentinel";
@@ -167,13 +166,13 @@ function silent({ group }: GroupFacts, member: MemberFact): Cause {
     return {
       kind: state,
       words: `${server} refuses connections`,
-      help: `check the server's port and bind, NetworkPolicies, and a service mesh (docs/webhook.md): ${describe}`,
+      help: ADVICE.checkPort(group.namespace, pod.name).text,
     };
   if (state === "denied")
     return {
       kind: state,
       words: `${server} refuses the password or the certificate`,
-      help: "restart the pod, so that it reads the current Secrets",
+      help: ADVICE.restartForSecrets().text,
     };
   const { clients = 0, maxclients = 0 } = (isRedis ? lastAnswer(member)?.usage : undefined) ?? {};
   const full = maxclients > 0 && clients >= maxclients ? `raise maxclients (${maxclients}), or ` : "";
@@ -185,7 +184,7 @@ function silent({ group }: GroupFacts, member: MemberFact): Cause {
 }
 
 function ofCopy(facts: GroupFacts, { pod }: MemberFact, redis: RedisUp, progress: PodProgress | undefined): Cause {
-  const log = `correct what the server's log names: ${shell`kubectl -n ${facts.group.namespace} logs ${pod.name}`}`;
+  const log = ADVICE.readServerLog(facts.group.namespace, pod.name).text;
   if (dataState(redis) === "in-memory")
     return {
       kind: "rewrite",
@@ -195,19 +194,18 @@ function ofCopy(facts: GroupFacts, { pod }: MemberFact, redis: RedisUp, progress
   const source = copySourceOf(facts, redis);
   if (source === undefined)
     return redis.loading
-      ? { kind: "loading", words: "it loads its data", help: "check its disk and its CPU limit" }
+      ? { kind: "loading", words: "it loads its data", help: ADVICE.checkDiskAndCpu().text }
       : { kind: "detached", words: "it does not replicate from the master", help: log };
   const copy = (kind: string, words: string, help: string): Cause => ({
     kind,
     words: `its copy from ${source.pod} ${words}`,
     help,
   });
-  if (redis.linkUp) return copy("behind", "does not catch up", "give the pods more CPU or network bandwidth, or write less");
+  if (redis.linkUp) return copy("behind", "does not catch up", ADVICE.letReplicaCatchUp().text);
   const copies = progress === undefined ? 0 : copiesBegun(progress, source);
   const known = whyCopyFails(source, copies);
   if (known !== undefined) return copy(known.kind, known.words, known.help);
-  if (redis.syncing)
-    return copy("frozen", "has stopped (master_sync_in_progress:1)", "check the network between the pods, and the disks of both");
+  if (redis.syncing) return copy("frozen", "has stopped (master_sync_in_progress:1)", ADVICE.checkNetworkAndDisks().text);
   return copy("down", "does not begin (master_link_status:down)", `let the pods reach each other (NetworkPolicies), or ${log}`);
 }
 
@@ -224,12 +222,12 @@ export function whyCopyFails({ pod, redis }: CopySource, copies: number): Cause 
     return {
       kind: "snapshot",
       words: "fails, because that pod cannot make a snapshot (rdb_last_bgsave_status:err)",
-      help: `give ${pod} free disk space, and the memory and the process for a fork`,
+      help: ADVICE.allowSnapshot(pod).text,
     };
   if (copies < 2) return undefined;
   return {
     kind: "repeats",
     words: `begins again and again. Usually the writes during the copy exceed ${withValue("client-output-buffer-limit", redis)}, or the replica's disk is full. The servers' logs say which`,
-    help: `raise the limit for replicas on ${pod} (CONFIG SET client-output-buffer-limit "replica 1gb 512mb 120", if it has the memory), or enlarge the replica's volume`,
+    help: ADVICE.raiseReplicaBuffer(pod).text,
   };
 }

@@ -2,6 +2,8 @@
  * Handles the servers that their guards keep out of elections (docs/design/elections.md): which of them a failover may
  * still promote, and when a master that has resigned becomes the master again.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
 import {
   hasResigned,
@@ -14,7 +16,6 @@ import {
   sentinelsReaching,
 } from "../../model/members.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -86,6 +87,6 @@ export function waitForLastHistory(facts: GroupFacts, master: MemberFact | undef
   const { name } = master.pod;
   const message =
     `master ${nameOf(master)} does not answer. redis-ha does not promote ${listed(out.map(({ pod }) => pod.name))}, which were cut off or in a full copy and lack its writes. ` +
-    `If ${name} is gone for good, run: ${shell`kubectl -n ${facts.group.namespace} delete pod ${name} --force`}. Or give up these writes, and choose a master: ${toChoose(facts)}`;
+    `If ${name} is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or give up these writes, and choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }

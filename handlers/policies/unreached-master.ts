@@ -1,8 +1,9 @@
 /** Reports sentinels that answer, but do not reach the running master. Such a group cannot fail over by itself. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { withHelp } from "../../model/causes.ts";
 import { majority, sameAddress, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import type { Policy, Step } from "./policy.ts";
 
@@ -23,10 +24,9 @@ export const unreachedMaster: Policy = ({ facts, found, memory }) => {
   // Sentinels need a moment to learn of a new master, and to connect again. They do not call it down meanwhile.
   const lasts = facts.at - since >= SENTINELS.startMs;
   const callDown = views.filter((flags) => flags?.includes("s_down")).length;
-  const logs = shell`kubectl -n ${facts.group.namespace} logs ${name} --all-containers`;
   const message = withHelp(
     `the master ${name} runs, but fewer than ${needed} sentinels reach it, so they cannot replace it when it fails`,
-    `let the pods reach each other (NetworkPolicies, maxclients), or correct what the sentinels' logs name: ${logs}`,
+    ADVICE.letSentinelsReachMaster(facts.group.namespace, name).text,
   );
   return {
     actions: [],

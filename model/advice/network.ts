@@ -19,4 +19,12 @@ export const ON_NETWORK = {
     (namespace: string, service: string) =>
       say`remove spec.selector of this Service from your manifests or chart (${inNamespace(namespace, shell`get service ${service} --show-managed-fields -o yaml`)} shows which program changes it)`,
   ),
+  findSelectorWriter: change(
+    (namespace: string, service: string) =>
+      say`Remove spec.selector from what that program writes. To find the program, run: ${inNamespace(namespace, shell`get service ${service} -o yaml --show-managed-fields`)}`,
+  ),
+  letSentinelsReachMaster: change(
+    (namespace: string, pod: string) =>
+      say`let the pods reach each other (NetworkPolicies, maxclients), or correct what the sentinels' logs name: ${inNamespace(namespace, shell`logs ${pod} --all-containers`)}`,
+  ),
 };

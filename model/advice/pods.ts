@@ -56,4 +56,24 @@ export const ON_PODS = {
   readPodEvents: look(
     (namespace: string, pod: string) => say`correct what its Events name: ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
   ),
+  readContainerLog: look(
+    (namespace: string, pod: string, container: string) =>
+      say`See: ${inNamespace(namespace, shell`logs ${pod} -c ${container}`)}`,
+  ),
+  checkScheduler: look(
+    (namespace: string, pod: string) =>
+      say`check its schedulerName and its node: ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
+  ),
+  checkPort: look(
+    (namespace: string, pod: string) =>
+      say`check the server's port and bind, NetworkPolicies, and a service mesh (docs/webhook.md): ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
+  ),
+  restartForSecrets: change(() => "restart the pod, so that it reads the current Secrets"),
+  readServerLog: look(
+    (namespace: string, pod: string) => say`correct what the server's log names: ${inNamespace(namespace, shell`logs ${pod}`)}`,
+  ),
+  checkDiskAndCpu: look(() => "check its disk and its CPU limit"),
+  letReplicaCatchUp: change(() => "give the pods more CPU or network bandwidth, or write less"),
+  checkNetworkAndDisks: look(() => "check the network between the pods, and the disks of both"),
+  allowSnapshot: change((pod: string) => `give ${pod} free disk space, and the memory and the process for a fork`),
 };

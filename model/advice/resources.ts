@@ -35,4 +35,12 @@ export const ON_RESOURCES = {
   raiseContainerMemory: change(() => "raise the memory limit of this container"),
   useRedisUnits: change(() => "write a whole number with kb, mb or gb, such as 512mb"),
   fitMaxmemory: change((limit: number) => `raise the limit, or use ${Math.max(1, Math.floor(limit / 2 / MIB))}mb`),
+  makeRoomInMemory: change(
+    () => "delete keys, or raise maxmemory and the container's memory limit. For a cache, set maxmemory-policy allkeys-lru",
+  ),
+  allowMoreClients: change(() => "raise maxclients, or make the clients' connection pools smaller"),
+  raiseReplicaBuffer: change(
+    (pod: string) =>
+      `raise the limit for replicas on ${pod} (CONFIG SET client-output-buffer-limit "replica 1gb 512mb 120", if it has the memory), or enlarge the replica's volume`,
+  ),
 };

@@ -1,7 +1,7 @@
 /** Computes the advice that the dashboard shows for a group, with commands to copy. All functions are pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { LABEL, REQUEST } from "../../model/names.ts";
+import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { refusalOf } from "../../model/writes.ts";
@@ -30,14 +30,14 @@ const pods = (group: GroupDetail): Command =>
   harmless("See the pods", kubectl(group, shell`get pods -o wide -l ${LABEL.cluster}=${group.cluster}`));
 
 const describe = (group: GroupDetail, pod: string): Command =>
-  harmless(`Describe pod ${pod}`, kubectl(group, shell`describe pod ${pod}`));
+  harmless(`Describe pod ${pod}`, ADVICE.describe(group.namespace, "pod", pod).text);
 
 const logs = (group: GroupDetail, pod: string): Command =>
   harmless(`Read the log of ${pod}`, kubectl(group, shell`logs ${pod} --tail=50`));
 
 const promote = (group: GroupDetail, pod: string, label: string): Command => ({
   label,
-  text: kubectl(group, shell`annotate service ${group.service.name} ${REQUEST.promote}=${pod}`),
+  text: ADVICE.chooseMaster(group.namespace, group.service.name, pod).text,
   risky: true,
 });
 

@@ -16,6 +16,7 @@ export const CANNOT_BE_FOLLOWED: Reasons = {
   excludeGuardFromMesh: "the test cluster has no service mesh",
   changeTemplateOrRule: "it depends on a rule of the user's cluster",
   useMorePlaces: "each provider does this in its own way",
+  findSelectorWriter: "it changes another program",
 };
 
 /** A test could follow these, and none does yet. Each entry says what that test needs. */
@@ -95,4 +96,20 @@ export const NOT_YET_FOLLOWED: Reasons = {
   makeRoomForSave: "a full volume; the fire drill follows only the runbook",
   useRedisUnits: "an edit of the manifest, because the piece has no command",
   fitMaxmemory: "an edit of the manifest, because the piece has no command",
+  forceDeletePod: "a master on a lost node",
+  giveUpLastPod: "a way back whose copy stands still",
+  chooseMaster: "a halted group; other tests write the same annotation themselves",
+  repairFiles: "damaged files on all volumes",
+  freePodForClaim: "an outage in which no pod gets the newest claim",
+  startEmpty: "an adoption whose source is gone",
+  followOtherSource: "an adoption of two plain masters",
+  requestRestore: "a restore that the archive refuses",
+  requestOnMasterService: "a request on another Service of the group",
+  letSentinelsReachMaster: "a pod with this cause, and an edit by hand",
+  makeRoomInMemory: "a full master; the fire drill follows only the runbook",
+  allowMoreClients: "a master at its maxclients",
+  restartForSecrets: "a pod that has missed a change of its Secret",
+  letReplicaCatchUp: "a pod with this cause, and an edit by hand",
+  allowSnapshot: "a pod with this cause, and an edit by hand",
+  raiseReplicaBuffer: "copies that overflow a buffer which the user has set",
 };

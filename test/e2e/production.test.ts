@@ -1,34 +1,21 @@
 /** Runs manifests/examples/production.yaml with the steps of its first lines, in a namespace with the strictest Pod Security. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect } from "vitest";
-import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
 import type { Diagnosis } from "../../cli/doctor/examine.ts";
 import { EXIT } from "../../cli/exit.ts";
 import { PATH } from "../../kube/paths.ts";
-import { POD_SECURITY, REQUEST, tlsHostNames } from "../../model/names.ts";
+import { REQUEST } from "../../model/names.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
-import { EXAMPLES, type K8s } from "../../scripts/driver/k8s.ts";
-import { giveStoreLogin, STORE_SECRET, startStore, storeUrl } from "../../scripts/driver/store.ts";
+import type { K8s } from "../../scripts/driver/k8s.ts";
+import { startStore } from "../../scripts/driver/store.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
+import { prepareProduction } from "./lib/production.ts";
 import { test } from "./lib/scenario.ts";
 
-/** doctor warns of a certificate that expires soon. */
-const CERTIFICATE_MS = 90 * 86_400_000;
-
 async function applyExample(k8s: K8s, namespace: string): Promise<void> {
-  await k8s.kubectl(["label", "--overwrite", "namespace", namespace, `${POD_SECURITY.label}=restricted`]);
-  const authority = await makeAuthority(CERTIFICATE_MS, Date.now());
-  const leaf = await issueLeaf(authority, [...tlsHostNames(namespace, "store-master")], CERTIFICATE_MS, Date.now());
-  const stringData = { "tls.crt": leaf.cert, "tls.key": leaf.key, "ca.crt": authority.cert };
-  await k8s.kube.create(PATH.secrets(namespace), { metadata: { name: "store-tls" }, stringData });
-  await giveStoreLogin(k8s, namespace);
-  const input = readFileSync(join(EXAMPLES, "production.yaml"), "utf8")
-    .replace("s3://my-bucket/store", storeUrl(namespace))
-    .replace("archive-secret: store-archive", `archive-secret: ${STORE_SECRET}`);
+  const input = await prepareProduction(k8s, namespace, "store");
   const { stderr } = await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input });
   expect(stderr, "kubectl's warnings").toBe("");
 }

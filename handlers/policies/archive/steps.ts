@@ -1,11 +1,11 @@
 /** The actions and words that the policies of the archive share. */
+
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { Order, PlaySource } from "../../../model/archive.ts";
 import { ARCHIVER, type ArchiveSettings, shortLocation } from "../../../model/archive-settings.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
-import { REQUEST } from "../../../model/names.ts";
 import type { Action, MarkRestorationAction, Notice } from "../../../model/plan.ts";
 import type { Restoration } from "../../../model/restore.ts";
-import { shell } from "../../../model/shell.ts";
 import type { Context, Step } from "../policy.ts";
 
 export const order = ({ pod }: MemberFact, given: Order): Action => ({ kind: "order", pod, order: given });
@@ -40,7 +40,7 @@ export const subjectOf = ({ settings }: GroupFacts, { source, time, history }: R
   `${history === undefined ? "" : `history ${history} of `}${sourceName(settings, source)}${time === undefined ? "" : ` as of ${timeText(time)}`}`;
 
 export const toSeeLog = ({ group }: GroupFacts, pod: string): string =>
-  `See: ${shell`kubectl -n ${group.namespace} logs ${pod} -c ${ARCHIVER.container}`}`;
+  ADVICE.readContainerLog(group.namespace, pod, ARCHIVER.container).text;
 
 export const toRequest = ({ group, masterService }: GroupFacts, value: string): string =>
-  shell`kubectl -n ${group.namespace} annotate service ${masterService?.name ?? ""} ${REQUEST.restore}=${value}`;
+  ADVICE.requestRestore(group.namespace, masterService?.name ?? "", value).text;
