@@ -40,8 +40,9 @@ export function redisOf(
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown") {
     const followed = words.text("followed");
     const link = line.match(/down=\S+/) ?? "";
-    const before =
-      followed === undefined ? (words.has("known") ? "replica none 1000" : undefined) : `replica ${followed} 1000 ${link}`;
+    const known = words.has("known") ? "replica none 1000" : undefined;
+    const unattached = words.has("deferred") ? "replica none 1 keys=0 deferred" : known;
+    const before = followed === undefined ? unattached : `replica ${followed} 1000 ${link}`;
     const ids = line.match(/replid2?=\S+/g)?.join(" ") ?? "";
     const last = redisOf(pod, words.has("was-master") ? `master 1000 ${ids}` : before, group, pods);
     const forMs = words.time("for") ?? 5;
@@ -106,6 +107,8 @@ export function redisOf(
           priority: words.number("priority", 100),
           minReplicas: words.number("own-min", 0),
           ...(words.has("repaired") && { repaired: true }),
+          ...(words.has("deferred") && { deferred: true }),
+          ...(words.has("lazy-flush") && { lazyFlush: true }),
         },
     linkDownMs: down ?? (noMaster ? Number.MAX_SAFE_INTEGER : 0),
   };
