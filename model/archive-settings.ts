@@ -114,6 +114,7 @@ export const ARCHIVER_ENV = {
   fromTime: "REDIS_HA_FROM_TIME",
   fromFollow: "REDIS_HA_FROM_FOLLOW",
   workFolder: "REDIS_HA_WORK_FOLDER",
+  spoolBytes: "REDIS_HA_SPOOL_BYTES",
   /** as in the boot scripts, for tests that run several pods on one machine */
   address: "REDIS_HA_LOCAL",
 } as const;
@@ -135,6 +136,8 @@ export interface ArchiverSettings {
   /** the folder of TLS_FILES; absent: the group does not use TLS */
   readonly tlsFolder?: string;
   readonly workFolder: string;
+  /** how much of the pod's limit of ephemeral storage the recorder may use; absent: the pod has no limit */
+  readonly spoolBytes?: number;
   readonly archive?: {
     readonly location: StoreLocation;
     /** the folder of SECRET_FILES, empty while the Secret is missing; absent: workload identity */
@@ -195,6 +198,7 @@ export function settingsFromEnv(env: Readonly<Record<string, string | undefined>
     workFolder: text(ARCHIVER_ENV.workFolder) ?? ARCHIVER.workPath,
     ...present({
       address: text(ARCHIVER_ENV.address),
+      spoolBytes: read(ARCHIVER_ENV.spoolBytes, positive) ?? undefined,
       password: text(ENV.password),
       systemPassword: text(ENV.systemPassword),
       tlsFolder: text(ENV.tlsFolder),

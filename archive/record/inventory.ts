@@ -63,8 +63,8 @@ export class Inventory {
     this.isListed = true;
   }
 
-  async put(entry: Entry, frames: Frames, signal: AbortSignal): Promise<void> {
-    await this.#store(entry, frames, signal);
+  async put(entry: Entry, frames: Frames, signal: AbortSignal, patienceMs = 0): Promise<void> {
+    await this.#store(entry, frames, signal, patienceMs);
     this.#changed();
   }
 
@@ -101,9 +101,9 @@ export class Inventory {
     this.#changed();
   }
 
-  async #store(entry: Entry, frames: Frames, signal: AbortSignal): Promise<Entry> {
+  async #store(entry: Entry, frames: Frames, signal: AbortSignal, patienceMs = 0): Promise<Entry> {
     const key = keyOf(entry);
-    const stored = { ...entry, bytes: await this.store.put(key, encodeObject(key, frames), signal) };
+    const stored = { ...entry, bytes: await this.store.put(key, encodeObject(key, frames), signal, patienceMs) };
     this.#entries.set(key, stored);
     this.#damaged.delete(key);
     this.#recent.push(stored);

@@ -11,8 +11,17 @@ export const RECORD = {
   quietMs: 500,
   idleMs: FORMAT.idleMs as number,
   tickMs: 50,
-  /** With so many compressed bytes waiting for the store, the recorder leaves its Redis. */
+  /** So many compressed bytes wait for the store in memory. */
   bufferBytes: 32 * MIB,
+  /** So many more wait on disk: over two minutes at 15 MB/s. Beyond that, the recorder leaves its Redis. */
+  spoolBytes: 2048 * MIB,
+  /** The spool leaves this much of the disk free. By default, a kubelet evicts pods below 15%. */
+  freeDiskShare: 0.2,
+  /** How long a request for a base is repeated while the store is away. The fork of the server lives meanwhile. */
+  basePatienceMs: 120_000,
+  /** Meanwhile the snapshot is read at about 256 KiB/s, up to this size (trickle.ts). */
+  trickleMs: 250,
+  trickleBytes: 32 * MIB,
   /** A larger command or transaction is not held in memory. A new base has its effect. */
   commandBytes: 32 * MIB,
   /** The pause before another try of the link, and of the store. */
@@ -28,6 +37,7 @@ export const RECORD = {
   /** How long it may read the last writes of a master that needs replicas, and how long writes are paused for that. */
   lastLinkMs: 400,
   lastPauseMs: 800,
+  /** A recorder that stops gives up when the store has taken nothing for this long. */
   stopMs: 10_000,
   upkeepMs: UPKEEP.everyMs as number,
   idleUpkeepMs: UPKEEP.idleEveryMs as number,

@@ -1,26 +1,28 @@
 /**
  * Records the stream of the pod's Redis. A base comes over a second link, so the server never buffers the stream
- * while a base is stored.
+ * while a base is stored, and a base outlives a break of the stream's link.
  */
 import { randomBytes } from "node:crypto";
 import type { ArchiveSummary, Recording } from "../../model/archive.ts";
 import { framesOfFile } from "../format/blocks.ts";
 import { History, sinceOf } from "../format/history.ts";
 import { FORMAT, MIB } from "../format/limits.ts";
-import { type Base, keyOf, sizeOf } from "../format/names.ts";
+import { type Base, type Entry, keyOf } from "../format/names.ts";
 import { type GroupNote, groupNote } from "../format/notes.ts";
 import { needsBase } from "../format/upkeep-plan.ts";
 import { pagesOf } from "../read/objects.ts";
 import type { Store } from "../store/store.ts";
 import { type Endpoint, LinkError } from "../stream/connection.ts";
 import type { Link, Position } from "../stream/link.ts";
-import { attach, sharedPlace } from "./attach.ts";
-import { Clock, Cutter } from "./cutter.ts";
+import { attach, type ReplicaState, sharedPlace } from "./attach.ts";
+import { Clock, Cutter, type Resumption } from "./cutter.ts";
 import { Inventory } from "./inventory.ts";
 import { RECORD, type RecordLimits } from "./limits.ts";
 import { type MasterState, untilUnwelcome } from "./master.ts";
 import { Outbox, pause } from "./outbox.ts";
 import { lasting } from "./overview.ts";
+import { removeSpool, Spool } from "./spool.ts";
+import { trickling } from "./trickle.ts";
 import { keepUp } from "./upkeep.ts";
 
 export interface RecorderOptions {
@@ -33,9 +35,18 @@ export interface RecorderOptions {
   readonly log?: ((message: string) => void) | undefined;
   /** aborted once the pod is being deleted */
   readonly terminating?: AbortSignal | undefined;
-  /** for tests */
+  /** a folder of its own for the pieces that wait for the store; absent: they wait only in memory */
+  readonly spoolFolder?: string;
   readonly limits?: Partial<RecordLimits>;
+  /** for tests */
   readonly now?: () => number;
+}
+
+/** A base on its way to the store. */
+interface BaseUpload {
+  readonly replid: string;
+  readonly cancel: AbortController;
+  stored?: Base;
 }
 
 const HAS_LAST = "it has the last writes of its master";
@@ -62,6 +73,7 @@ export class Recorder {
   #hasLast = false;
   /** how much it has read of the base that it is storing */
   #baseBytes: number | undefined;
+  #upload: BaseUpload | undefined;
   #baseRetry = { at: 0, pauseMs: 0 };
 
   /** Begins at once. */
@@ -71,7 +83,8 @@ export class Recorder {
     this.#names = { history: options.owner, writer: randomBytes(6).toString("hex") };
     this.#clock = new Clock(options.now ?? Date.now);
     this.#inventory = new Inventory(options.store, options.owner);
-    this.#outbox = new Outbox(this.#inventory, this.#limits.storeRetryMs, this.#givenUp.signal);
+    const spool = options.spoolFolder === undefined ? undefined : new Spool(options.spoolFolder, this.#limits);
+    this.#outbox = new Outbox(this.#inventory, this.#limits, this.#givenUp.signal, spool);
     this.#running = this.#run(this.#stopping.signal);
   }
 
@@ -109,13 +122,16 @@ export class Recorder {
     while (this.#cutter !== undefined && !late.aborted) await pause(this.#limits.tickMs, late);
   }
 
-  /** Stores what has arrived, or gives up after a while. Never rejects. */
+  /** Stores what has arrived, or gives up if the store takes nothing. Never rejects. */
   async stop(): Promise<void> {
     const timer = setTimeout(() => this.#givenUp.abort(), this.#limits.stopMs);
+    this.#outbox.onStored = () => timer.refresh();
     this.#stopping.abort();
+    this.#upload?.cancel.abort();
     await this.#running;
     await this.#outbox.emptied;
     clearTimeout(timer);
+    if (this.#options.spoolFolder !== undefined) removeSpool(this.#options.spoolFolder);
     if (this.#outbox.waiting.length > 0) this.#options.log?.(`the last pieces were not stored: ${this.#outbox.error}`);
   }
 
@@ -134,6 +150,8 @@ export class Recorder {
     const [damaged] = this.#inventory.damaged;
     const damage = damaged ? `the object ${keyOf(damaged)} is damaged` : this.#inventory.overview.missing;
     if (damage) return `${damage}; \`redis-ha archive --verify\` shows what is restorable`;
+    if (this.#outbox.isSpooling)
+      return `the store of ${this.#options.store.name} is behind, so new writes wait on the node's disk; check the store and the network`;
     if (this.#clock.aheadMs > FORMAT.skewMs)
       return "the archive has times that this node has not reached; check the nodes' clocks";
     return this.#problems.upkeep ?? this.#problems.command ?? this.#problems.versions;
@@ -147,13 +165,13 @@ export class Recorder {
     // A group that returns must not seem to overlap with its former life.
     const latest = this.#clock.now() + FORMAT.skewMs;
     for (const { until } of this.#inventory.catalog.histories) this.#clock.pass(Math.min(until, latest));
-    await Promise.all([this.#keepLinked(signal), this.#keepUp(signal)]);
+    await Promise.all([this.#keepLinked(signal), this.#keepBases(signal), this.#keepUp(signal)]);
   }
 
   async #keepLinked(signal: AbortSignal): Promise<void> {
     let linkedAt = performance.now();
     while (!signal.aborted) {
-      if (this.#isFull()) await this.#outbox.emptied;
+      if (!(await this.#outbox.makeRoom())) await this.#outbox.emptied;
       try {
         await this.#record(signal);
         linkedAt = performance.now();
@@ -164,39 +182,60 @@ export class Recorder {
     }
   }
 
-  #isFull(): boolean {
-    return sizeOf(this.#outbox.waiting) > this.#limits.bufferBytes;
+  /** Where a link continues the archive: after its last restorable object, or else after the pieces that await their base. */
+  #continuation(history: History, state: ReplicaState): { end: Entry; place: Position } | undefined {
+    if (this.#mustSkip) return undefined;
+    const [{ end }, place] = [history, sharedPlace(history, state)];
+    if (end && place) return { end, place };
+    const last = this.#outbox.waiting.at(-1) ?? this.#inventory.last;
+    const awaitsBase = this.#upload?.replid === state.replid && last?.replid === state.replid;
+    return awaitsBase && last.offset >= state.backlog ? { end: last, place: last } : undefined;
+  }
+
+  /**
+   * Decides whether a new link needs a base. One that is on its way stays if the link has left no hole behind it.
+   * @param upload the one that was running when the link chose its start
+   */
+  #reviewBase(cutter: Cutter, resumption: Resumption | undefined, upload: BaseUpload | undefined): void {
+    if (resumption === undefined || upload?.replid !== cutter.replid) {
+      upload?.cancel.abort();
+      this.#wantsBase = resumption === undefined;
+    } else if (upload.stored) cutter.follow(upload.stored);
   }
 
   /** Records for the life of one link. Rejects if it gets none. */
   async #record(signal: AbortSignal): Promise<void> {
     const { owner, endpoint } = this.#options;
     let history = new History(owner, []);
-    let place: Position | undefined;
+    let end: Entry | undefined;
+    let upload: BaseUpload | undefined;
     const { link, head, master, close } = await attach(await endpoint(), signal, {
       wantsLast: (state) => this.#wantsLast(state, signal),
       startAt: (state) => {
         history = new History(owner, [...(this.#own?.entries ?? []), ...this.#outbox.waiting]);
-        place = this.#mustSkip ? undefined : sharedPlace(history, state);
-        return place ?? state;
+        const continuation = this.#continuation(history, state);
+        [end, upload] = [continuation?.end, this.#upload];
+        return continuation?.place ?? state;
       },
     });
     this.#clock.pass(history.until);
-    const end = place && history.end;
     const resumption = end && { end, head, since: sinceOf(end) || (history.chain.route(end)?.origin.time ?? 0) };
     const context = { names: this.#names, clock: this.#clock, outbox: this.#outbox, limits: this.#limits };
     const cutter = new Cutter(context, link, resumption);
     this.#cutter = cutter;
     this.#replid = link.replid;
-    this.#wantsBase = resumption === undefined;
+    this.#reviewBase(cutter, resumption, upload);
     this.#problems.link = undefined;
     this.#options.log?.(`${resumption ? "continues" : "begins with a new base"} at offset ${link.offset} of ${link.replid}`);
 
     const ended = new AbortController();
     const ticks = setInterval(() => cutter.tick(), this.#limits.tickMs);
-    const bases = this.#keepBases(cutter, ended.signal);
+    const leave = (): void => {
+      if (!ended.signal.aborted) this.#upload?.cancel.abort();
+      close();
+    };
     const hasAll = (offset: number): boolean => cutter.offset >= offset && cutter.since > 0;
-    const watched = master === "open" ? untilUnwelcome(endpoint, hasAll, ended.signal).then(close) : undefined;
+    const watched = master === "open" ? untilUnwelcome(endpoint, hasAll, ended.signal).then(leave) : undefined;
     const why = await this.#read(link, cutter, master === "refusing" ? head : Infinity);
     close();
     this.#hasLast = why === HAS_LAST;
@@ -205,7 +244,7 @@ export class Recorder {
     ended.abort();
     cutter.close();
     this.#cutter = undefined;
-    await Promise.all([bases, watched]);
+    await watched;
   }
 
   /** When all pods end, the master has confirmed writes after the recorder's replica has gone. */
@@ -226,7 +265,7 @@ export class Recorder {
         cutter.add(batch);
         if (cutter.offset >= lastOffset) return HAS_LAST;
         if (batch.heldBytes > commandBytes) throw new Error(`a command or transaction had more than ${commandBytes / MIB} MiB`);
-        if (this.#isFull()) break;
+        if (!(await this.#outbox.makeRoom())) break;
       }
       this.#problems.link = `the store of ${this.#options.store.name} is too slow for the writes`;
       return this.#outbox.error ?? this.#problems.link;
@@ -239,27 +278,38 @@ export class Recorder {
     }
   }
 
-  async #keepBases(cutter: Cutter, signal: AbortSignal): Promise<void> {
-    const { tickMs, baseRetryMs, longestBaseRetryMs } = this.#limits;
-    for (; !signal.aborted; await pause(tickMs, signal)) {
+  async #keepBases(signal: AbortSignal): Promise<void> {
+    for (; !signal.aborted; await pause(this.#limits.tickMs, signal)) {
       // The replica forks only for a store that takes pieces.
       if (!this.#wantsBase || this.#outbox.error || !this.#inventory.last || performance.now() < this.#baseRetry.at) continue;
-      try {
-        const base = await this.#storeBase(cutter.replid, signal);
-        if (!signal.aborted) cutter.follow(base);
-        this.#options.log?.(`stored the base ${keyOf(base)}`);
-        if (!this.#mustSkip) this.#problems.command = undefined;
-        this.#problems.base = undefined;
-        this.#wantsBase = false;
-        this.#mustSkip = false;
-        this.#baseRetry = { at: 0, pauseMs: 0 };
-      } catch (error) {
-        const why = signal.aborted ? "the recording was interrupted" : textOf(error);
-        if (!signal.aborted || this.#baseRetry.pauseMs > 0) this.#problems.base = `a base was not stored: ${why}`;
-        const pauseMs = Math.min(2 * this.#baseRetry.pauseMs || baseRetryMs, longestBaseRetryMs);
-        this.#baseRetry = { at: performance.now() + pauseMs, pauseMs };
-      }
+      if (this.#cutter === undefined) continue;
+      this.#upload = { replid: this.#cutter.replid, cancel: new AbortController() };
+      await this.#tryBase(this.#upload);
+      this.#upload = undefined;
       this.#baseBytes = undefined;
+    }
+  }
+
+  async #tryBase(upload: BaseUpload): Promise<void> {
+    const [{ signal }, { baseRetryMs, longestBaseRetryMs }] = [upload.cancel, this.#limits];
+    try {
+      const base = await this.#storeBase(upload.replid, signal);
+      signal.throwIfAborted();
+      upload.stored = base;
+      this.#cutter?.follow(base);
+      this.#options.log?.(`stored the base ${keyOf(base)}`);
+      if (!this.#mustSkip) this.#problems.command = undefined;
+      this.#problems.base = undefined;
+      this.#wantsBase = false;
+      this.#mustSkip = false;
+      this.#baseRetry = { at: 0, pauseMs: 0 };
+    } catch (error) {
+      // One break of the snapshot's link is no problem: every failover causes it.
+      const wasInterrupted = signal.aborted || error instanceof LinkError;
+      const why = signal.aborted ? "the recording was interrupted" : textOf(error);
+      if (!wasInterrupted || this.#baseRetry.pauseMs > 0) this.#problems.base = `a base was not stored: ${why}`;
+      const pauseMs = Math.min(2 * this.#baseRetry.pauseMs || baseRetryMs, longestBaseRetryMs);
+      this.#baseRetry = { at: performance.now() + pauseMs, pauseMs };
     }
   }
 
@@ -270,7 +320,8 @@ export class Recorder {
       if (link.replid !== replid) throw new Error("its Redis has another master now");
       const [time, chosen] = [this.#clock.unique(), store.location.history ?? ""];
       const base: Base = { ...this.#names, kind: "base", time, replid, offset: link.offset, retentionMs, chosen, bytes: 0 };
-      await this.#inventory.put(base, framesOfFile(this.#counted(link.snapshot())), signal);
+      const snapshot = this.#counted(trickling(link.snapshot(), this.#limits));
+      await this.#inventory.put(base, framesOfFile(snapshot), signal, this.#limits.basePatienceMs);
       return base;
     } finally {
       link.close();

@@ -1,7 +1,10 @@
 /** Starts and stops the recorder as the orders say. A new one begins only when the former has stored its rest. */
+import { join } from "node:path";
 import type { ArchiverStatus } from "../../model/archive.ts";
 import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import { RECORD } from "../record/limits.ts";
 import { Recorder } from "../record/recorder.ts";
+import { removeSpool } from "../record/spool.ts";
 import type { Store } from "../store/store.ts";
 import type { Endpoint } from "../stream/connection.ts";
 import { storeOf, whyMissing } from "./sources.ts";
@@ -11,6 +14,7 @@ export class RecordingSwitch {
   readonly #endpoint: () => Endpoint;
   readonly #log: (message: string) => void;
   readonly #terminating: AbortSignal;
+  readonly #spoolFolder: string;
   #wanted: string | undefined;
   #running: { readonly owner: string; readonly recorder: Recorder; readonly store: Store } | undefined;
   #stopping: Promise<void> | undefined;
@@ -20,6 +24,9 @@ export class RecordingSwitch {
     this.#endpoint = endpoint;
     this.#log = log;
     this.#terminating = terminating;
+    this.#spoolFolder = join(settings.workFolder, "spool");
+    // An archiver that was killed has left its files.
+    if (settings.archive !== undefined) removeSpool(this.#spoolFolder);
   }
 
   get status(): Pick<ArchiverStatus, "recording" | "archive"> {
@@ -49,6 +56,8 @@ export class RecordingSwitch {
         endpoint: this.#endpoint,
         log: this.#log,
         terminating: this.#terminating,
+        spoolFolder: this.#spoolFolder,
+        limits: { spoolBytes: Math.min(RECORD.spoolBytes, this.#settings.spoolBytes ?? Infinity) },
       });
       this.#running = { owner, recorder, store };
     }

@@ -4,14 +4,19 @@ import { fieldsOf, word } from "../../model/archive.ts";
 export class StoreError extends Error {
   /** the code of S3 or of Node, such as NoSuchKey */
   readonly code: string;
+  /** the store is away or overloaded, so the same request may work later */
+  readonly isTransient: boolean;
 
-  constructor(code: string, message: string) {
+  constructor(code: string, message: string, status = 0) {
     super(message);
+    this.isTransient = isSilence(code) || code === "RequestTimeout" || TRANSIENT_STATUS.includes(status);
     this.code = code;
   }
 }
 
 const NO_ANSWER = /^(ECONN\w+|EPIPE|ETIMEDOUT|E\w+UNREACH|EAI_AGAIN|TimeoutError|AbortError|ERR_STREAM_PREMATURE_CLOSE)$/;
+
+const TRANSIENT_STATUS: readonly number[] = [408, 429, 500, 502, 503, 504];
 
 export const isSilence = (code: string): boolean => NO_ANSWER.test(code);
 
@@ -42,5 +47,5 @@ export function storeError(place: string, error: unknown): StoreError {
   if (isSilence(code)) return new StoreError(code, `the store of ${place} does not answer`);
   const status = fieldsOf(fields.$metadata)?.httpStatusCode;
   const meaning = MEANINGS.find(([codes]) => codes.test(code))?.[1] ?? (status ? `answers with status ${status}` : "has failed");
-  return new StoreError(code, `the store of ${place} ${meaning} (${code})`);
+  return new StoreError(code, `the store of ${place} ${meaning} (${code})`, Number(status));
 }

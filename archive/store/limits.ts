@@ -2,6 +2,10 @@
 export const STORE = {
   /** A larger object is stored in parts of this size. S3 allows 10,000 parts. */
   partBytes: 8 * 1024 * 1024,
+  /** So many parts of an object are on their way at once. */
+  parallelParts: 3,
+  /** The pause before a patient upload repeats a request. */
+  retryMs: 1_000,
   connectMs: 3_000,
   /** How long a store may take to answer, or to send the next bytes. */
   answerMs: 15_000,

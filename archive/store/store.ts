@@ -1,5 +1,6 @@
 /** A folder in an S3 store. Keys are relative to the folder. Every failure of the store is a StoreError. */
 import type { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { CompletedPart, S3 } from "@aws-sdk/client-s3";
 import { type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
 import { Client } from "./client.ts";
@@ -83,32 +84,52 @@ export class Store {
     }
   }
 
-  /** Stores an object whole or not at all, with the memory of one part. Returns its size. */
-  async put(key: string, content: Chunks, signal?: AbortSignal): Promise<number> {
+  /**
+   * Stores an object whole or not at all, with the memory of a few parts. Returns its size.
+   * @param patienceMs how long a request is repeated while the store is away, for content that cannot be read again
+   */
+  async put(key: string, content: Chunks, signal?: AbortSignal, patienceMs = 0): Promise<number> {
     const object = this.#object(key);
     const created = { ...object, ServerSideEncryption: this.location.sse, SSEKMSKeyId: this.location.kmsKey };
-    const Parts: CompletedPart[] = [];
+    const failed = new AbortController();
+    const abort = (): void => failed.abort();
+    const ask = <T>(request: Request<T>, size: number): Promise<T> =>
+      repeated(() => this.#ask(request, failed.signal, timeFor(size)), patienceMs, failed.signal);
     let UploadId: string | undefined;
+    const upload = async (Body: Buffer, PartNumber: number): Promise<CompletedPart> => {
+      // The parts share the link.
+      const sharedBytes = Body.length * STORE.parallelParts;
+      const { ETag } = await ask((s3, options) => s3.uploadPart({ ...object, UploadId, PartNumber, Body }, options), sharedBytes);
+      return { ETag, PartNumber };
+    };
+    const parts: Promise<CompletedPart>[] = [];
     let bytes = 0;
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
     try {
       for await (const Body of inParts(content)) {
         bytes += Body.length;
         if (bytes < STORE.partBytes) {
-          this.#noted(await this.#ask((s3, options) => s3.putObject({ ...created, Body }, options), signal, timeFor(bytes)));
+          this.#noted(await ask((s3, options) => s3.putObject({ ...created, Body }, options), bytes));
           return bytes;
         }
-        UploadId ??= (await this.#ask((s3, options) => s3.createMultipartUpload(created, options), signal)).UploadId;
-        const part = { ...object, UploadId, PartNumber: Parts.length + 1, Body };
-        const { ETag } = await this.#ask((s3, options) => s3.uploadPart(part, options), signal, timeFor(Body.length));
-        Parts.push({ ETag, PartNumber: part.PartNumber });
+        UploadId ??= (await ask((s3, options) => s3.createMultipartUpload(created, options), 0)).UploadId;
+        const part = upload(Body, parts.length + 1);
+        // Its error is thrown when the part is awaited.
+        part.catch(() => undefined);
+        parts.push(part);
+        await parts.at(-STORE.parallelParts);
       }
-      const whole = { ...object, UploadId, MultipartUpload: { Parts } };
-      await this.#ask((s3, options) => s3.completeMultipartUpload(whole, options), signal, timeFor(STORE.partBytes));
+      const whole = { ...object, UploadId, MultipartUpload: { Parts: await Promise.all(parts) } };
+      await ask((s3, options) => s3.completeMultipartUpload(whole, options), STORE.partBytes);
       return bytes;
     } catch (error) {
+      abort();
       // If this fails too, `dropUploads` does it later.
       if (UploadId) this.#ask((s3, options) => s3.abortMultipartUpload({ ...object, UploadId }, options)).catch(() => undefined);
       throw error;
+    } finally {
+      signal?.removeEventListener("abort", abort);
     }
   }
 
@@ -206,7 +227,21 @@ export class Store {
   }
 }
 
-/** Yields at least one part, and only the last is not full. A part is valid until the next is asked for. */
+/** Repeats a request that fails for a passing reason, for up to `patienceMs` after its first failure. */
+async function repeated<T>(request: () => Promise<T>, patienceMs: number, signal: AbortSignal): Promise<T> {
+  let giveUpAt: number | undefined;
+  for (;;) {
+    try {
+      return await request();
+    } catch (error) {
+      giveUpAt ??= performance.now() + patienceMs;
+      if (!(error as StoreError).isTransient || signal.aborted || performance.now() >= giveUpAt) throw error;
+      await sleep(STORE.retryMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+}
+
+/** Yields at least one part, and only the last is not full. */
 async function* inParts(content: Chunks): AsyncGenerator<Buffer, void> {
   let part = Buffer.alloc(0);
   let filled = 0;
@@ -214,6 +249,7 @@ async function* inParts(content: Chunks): AsyncGenerator<Buffer, void> {
     for (let at = 0; at < chunk.length; ) {
       if (filled === STORE.partBytes) {
         yield part;
+        part = Buffer.allocUnsafe(STORE.partBytes);
         filled = 0;
       } else if (filled === part.length) part = Buffer.concat([part], Math.min(STORE.partBytes, 2 * (filled + chunk.length)));
       const count = chunk.copy(part, filled, at);

@@ -9,7 +9,7 @@ import { needsArchiver, secretsOf } from "./archiver-secrets.ts";
 import { fromPod, groupEnv, text } from "./env.ts";
 import type { Patch } from "./patch.ts";
 import { END_OF_LOG } from "./redis-container.ts";
-import { injectedResources } from "./resources.ts";
+import { containersOf, injectedResources } from "./resources.ts";
 import { bootSecurity } from "./security.ts";
 import type { PodView } from "./view.ts";
 
@@ -19,6 +19,8 @@ const RUN = ["archiver", "run"] as const;
 const MIN_CPU_LIMIT = 250;
 /** A busy archiver needs this much memory. */
 const MIN_MEMORY = "256Mi";
+/** The part of a limit of ephemeral storage that writes may take while they wait for the store. */
+const SPOOL_SHARE = 1 / 4;
 
 /** The variables of the Redis container that the archiver has too. */
 const SHARED_ENV: readonly unknown[] = [
@@ -65,11 +67,20 @@ export function injectArchiver(view: PodView, patch: Patch, warnings: string[]):
 const hasSameVariables = (one: JsonObject, other: JsonObject): boolean =>
   objects(field(one, "env")).length === objects(field(other, "env")).length;
 
+/** The kubelet evicts a pod whose emptyDirs and logs exceed its limits of ephemeral storage. So the spool gets only a share. */
+function spoolEnv(pod: JsonObject, resources: JsonObject): Record<string, string> {
+  const limits = [...containersOf(pod), { resources }]
+    .map((container) => thousandths(at(container, "resources", "limits", "ephemeral-storage")) / 1000)
+    .filter((bytes) => bytes > 0);
+  return limits.length === 0 ? {} : { [ARCHIVER_ENV.spoolBytes]: String(Math.ceil(Math.max(...limits) * SPOOL_SHARE)) };
+}
+
 export function archiverSidecar(view: PodView): JsonObject {
   const { pod, settings, context, target } = view;
   const { config } = context;
   const identity = workloadIdentity(target.object);
-  const env = { [ARCHIVER_ENV.namespace]: context.namespace, ...envOfSettings(settings) };
+  const resources = injectedResources(pod, config.archiverResources, settings.injectedResources, MIN_CPU_LIMIT);
+  const env = { [ARCHIVER_ENV.namespace]: context.namespace, ...envOfSettings(settings), ...spoolEnv(pod, resources) };
   const tls = settings.tlsSecret === undefined ? [] : [readOnly(INJECTED.tlsVolume, INJECTED.tlsMountPath)];
   return {
     name: ARCHIVER.container,
@@ -82,7 +93,7 @@ export function archiverSidecar(view: PodView): JsonObject {
       ...Object.entries(env).map(([name, value]) => text(name, value)),
       ...identity.env,
     ],
-    resources: injectedResources(pod, config.archiverResources, settings.injectedResources, MIN_CPU_LIMIT),
+    resources,
     securityContext: bootSecurity(pod, config),
     volumeMounts: [
       { name: INJECTED.volume, mountPath: INJECTED.mountPath },

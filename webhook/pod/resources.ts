@@ -58,7 +58,7 @@ function withinPodLimits(pod: JsonObject, resources: JsonObject): JsonObject {
   return tooHigh.length === 0 ? resources : { ...resources, limits };
 }
 
-const containersOf = (pod: JsonObject): JsonObject[] =>
+export const containersOf = (pod: JsonObject): JsonObject[] =>
   [...objects(at(pod, "spec", "initContainers")), ...objects(at(pod, "spec", "containers"))].map(({ object }) => object);
 
 const isGuaranteed = (pod: JsonObject): boolean =>

@@ -100,6 +100,11 @@ export class StoreServer implements AsyncDisposable {
     await succeeds("the bucket", () => this.client.send(new ListObjectsV2Command({ Bucket: this.bucket })));
   }
 
+  /** A stalled store keeps its connections, and answers nothing. */
+  setStalled(isStalled: boolean): void {
+    this.#process?.kill(isStalled ? "SIGSTOP" : "SIGCONT");
+  }
+
   async kill(): Promise<void> {
     if (this.#process?.kill("SIGKILL")) await once(this.#process, "exit");
   }

@@ -37,6 +37,12 @@ test("a pod with the role sentinel gets no archiver", () => {
   expect(JSON.stringify(injected(redisPod({ ...ARCHIVED, role: "sentinel" })).spec)).not.toContain("archive");
 });
 
+test("the spool cannot get a pod evicted that has a limit of ephemeral storage", () => {
+  const pod = injected(redisPod(ARCHIVED, { containers: [{ ...REDIS, resources: { limits: { "ephemeral-storage": "2G" } } }] }));
+  expect(containerOf(pod).env).toContainEqual({ name: "REDIS_HA_SPOOL_BYTES", value: "500000000" });
+  expect(injectPod(pod, contextAt()).operations).toEqual([]);
+});
+
 test("a second call changes nothing", () => {
   expect(injectPod(injected(redisPod(ARCHIVED)), contextAt()).operations).toEqual([]);
 });
