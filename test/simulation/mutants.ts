@@ -27,7 +27,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "an offset that is behind counts as equal",
     law: "a hand-over waits until the offsets are equal",
-    changes: [change("handlers/act/offsets.ts", "(reached[at] ?? -1) >= target", "(reached[at] ?? -1) >= 0"), ...NO_PAUSE],
+    changes: [change("handlers/act/offsets.ts", '>= Number(master.get("master_repl_offset"))', ">= 0"), ...NO_PAUSE],
   },
   {
     name: "a hand-over does not pause writes",

@@ -197,7 +197,7 @@ describe("the boot scripts", () => {
     });
 
     test("gives the handlers enough time to wait for kube-proxy and to promote", () => {
-      const factor = read("prestop", /handlers_wait_s=\$\(\(handlers_wait_s \* (\d+)\)\)/);
+      const factor = read("prestop", /handlers_wait_s=\$\(\(short_wait_s \* (\d+)\)\)/);
       const handlersS = Math.min(read("prestop", /REDIS_HA_PRESTOP_HANDLERS_S:-(\d+)/) * factor, (graceS - reserveS) / 2);
       expect(handlersS * 1000).toBeGreaterThan(PROXIES.waitMs + TRANSFER.promoteWithinMs);
     });
