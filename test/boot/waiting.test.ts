@@ -1,6 +1,8 @@
 /** A pod starts no programs while nothing changes, with or without a master, and still notices a change. */
+import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { HELD, MAX_LAG } from "../../model/hold.ts";
 import { REDIS_PORT } from "../../model/names.ts";
@@ -10,6 +12,7 @@ import { renew } from "./certificates.ts";
 import { startGroup } from "./guarded-group.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { OWN_PROCESS_IDS, processCounter } from "./process-counter.ts";
+import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 import { pause, until } from "./wait.ts";
 
@@ -17,8 +20,10 @@ async function rolesAsked(pod: Pod): Promise<number> {
   return Number(/calls=(\d+)/.exec((await pod.info("commandstats")).cmdstat_role ?? "")?.[1]);
 }
 
-/** Longer than the time between two looks of the watcher, so that it has seen the last change. */
-const CALM_MS = 12_000;
+/** Longer than the time between two looks of the guard, so that it has seen the last change. */
+const CALM_MS = 35_000;
+/** Longer than the time between two rounds of a script that does not rest. */
+const ROUND_MS = 12_000;
 const MINUTE_MS = 60_000;
 
 test.concurrent("a calm pod without TLS starts no process in a minute", { timeout: 300_000 }, async (context) => {
@@ -57,7 +62,7 @@ test.concurrent("a guard that rests notices a change of its sentinel", { timeout
   const newProcesses = processCounter([master.redis]);
   const rests = async (): Promise<boolean> => {
     await newProcesses();
-    await pause(CALM_MS);
+    await pause(ROUND_MS);
     return (await newProcesses())[0] === 0;
   };
   await until("a calm pod", rests, 2 * MINUTE_MS);
@@ -98,4 +103,26 @@ test.concurrent.for([
   await other.callSentinel("sentinel", "set", GROUP, "auth-pass", PASSWORD);
   await until("the watcher to attach the server", async () => (await pod.role()) === `slave ${other.ip} 6379 connected`, 45_000);
   await until("the user's priority", async () => (await pod.config("replica-priority"))["replica-priority"] === "100");
+});
+
+test.concurrent.for([
+  { version: "redis 6.2", tls: false },
+  { version: "redis 8.0", tls: true },
+  { version: "valkey 8.1", tls: false },
+])("the digest of a sleeper shows a change: $version, TLS $tls", async ({ version, tls }, { onTestFinished, skip }) => {
+  skip(version === "redis 6.2" && LACKS_REDIS_6);
+  const sandbox = await Sandbox.make(await (version === "redis 6.2" ? redis6Binary() : serverBinary(version)));
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  if (tls) await renew(sandbox, join(pod.home, "certificates"));
+  pod.startRedis([]);
+  await pod.up();
+  const digestWith = async (minimum: string): Promise<string> => {
+    await pod.call("config", "set", "min-replicas-to-write", minimum);
+    const task = promisify(execFile)(join(pod.home, "bin/guard-task"), ["await-peers", "1 "], { env: pod.environment() });
+    return (await task).stdout;
+  };
+  const first = await digestWith("1");
+  expect(await digestWith("2")).not.toBe(first);
+  expect(await digestWith("1")).toBe(first);
 });

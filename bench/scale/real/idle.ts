@@ -13,7 +13,8 @@ import type { Results } from "../results.ts";
 import { CLUSTER, createGroup, createPlainGroup, createWaitingGroup, PODS } from "./workloads.ts";
 
 const NAMESPACE = "pods";
-const SETTLE_MS = ROUTINE.calmAfterMs + 10_000;
+/** The scripts of a pod rest only when its group is complete, and they have seen the last change. */
+const SETTLE_MS = ROUTINE.calmAfterMs + 30_000;
 
 /** Returns the CPU use by container name, in % of a core. Each value is the mean over these pods. */
 async function cpuOf(pods: readonly Pod[], seconds: number): Promise<Record<string, number>> {

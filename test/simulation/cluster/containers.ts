@@ -50,7 +50,7 @@ export class Containers {
     const proc = new Proc(world, `${this.#pod.name}/${what}`, this.#pod.host, true);
     this.#procs.push(proc);
     const ip = this.#pod.site?.ip ?? "";
-    const { minReplicasMaxLagS, minReplicasToWrite } = parseSettings(settings.annotations).settings;
+    const { minReplicasMaxLagS, minReplicasToWrite, minReplicasIsMinimum } = parseSettings(settings.annotations).settings;
     const pod: Pod = {
       network,
       proc,
@@ -60,6 +60,7 @@ export class Containers {
       downAfterMs: settings.downAfterMs,
       maxLagS: minReplicasMaxLagS,
       leastReplicas: minReplicasToWrite,
+      hasFixedMinimum: minReplicasToWrite !== undefined && !minReplicasIsMinimum,
       lastingFiles: this.#pod.hasClaim ? this.#pod.disk.kind : "none",
       isStopping: () => this.#pod.ending || this.#pod.terminatedAt !== undefined,
       sentinels: () => {
