@@ -320,7 +320,19 @@ protect_writes() {
     held_since=
     if has_enough_min_replicas "$1" "$3"; then is_protected=yes; fi
     raise_min_replicas "$1" "$3"
+    [ "$2" -le "${REDIS_HA_MIN_REPLICAS_MAX_LAG:-$2}" ] || restore_max_lag
   fi
+}
+
+# The handlers raise min-replicas-max-lag while the replicas are blocked (handlers/policies/busy-replicas.ts). That must
+# not outlive them.
+restore_max_lag() {
+  is_protected=no
+  handlers_are_away || return 0
+  # The preStop hook may have begun a hold meanwhile, which this setting shows.
+  [ ! -e "$HA_HOME/redis/stopping" ] || return 0
+  [ "$(own config set min-replicas-max-lag "$REDIS_HA_MIN_REPLICAS_MAX_LAG")" = OK ] || return 0
+  log "restored min-replicas-max-lag, because the handlers are away"
 }
 
 # has_enough_min_replicas ROLE VALUE: true if VALUE need not rise until another replica connects. Replicas that lag or

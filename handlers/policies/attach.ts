@@ -17,13 +17,15 @@ import {
   sameAddress,
   sentinelElecting,
 } from "../../model/members.ts";
+import { MIN_REPLICAS } from "../../model/min-replicas.ts";
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { minReplicasFor } from "../../model/settings.ts";
 import { STOP_MARK, STOP_PARAMETER } from "../../model/stopping.ts";
 import { ROLL_OUT, SENTINELS } from "../../model/timing.ts";
+import { extendedMaxLagS, replicasBusy } from "./busy-replicas.ts";
 import { NOTHING, type Policy, type Step } from "./policy.ts";
-import { MIN_REPLICAS, minReplicasOfMaster, standingMinReplicas } from "./replica-count.ts";
+import { minReplicasOfMaster, standingMinReplicas } from "./replica-count.ts";
 import { stuckReplicas } from "./stuck-replicas.ts";
 import { neededReplicas } from "./without-copy.ts";
 
@@ -77,11 +79,11 @@ function mayFollowNewerMaster(facts: GroupFacts, { redis }: RedisMember): boolea
  * size, so it is usually not in the configuration file. `tls-replication` is included because act/copy.ts turns it off
  * to copy data from a server without TLS.
  */
-function wantedParameters(one: RedisMember, minReplicas: number): Readonly<Record<string, string>> {
+function wantedParameters(one: RedisMember, minReplicas: number, maxLagS?: number): Readonly<Record<string, string>> {
   const { settings } = one.member.pod;
   return {
     [MIN_REPLICAS]: String(minReplicas),
-    "min-replicas-max-lag": String(settings.minReplicasMaxLagS),
+    "min-replicas-max-lag": String(maxLagS ?? settings.minReplicasMaxLagS),
     ...(settings.tlsSecret === undefined ? {} : { [TLS_REPLICATION]: "yes" }),
     // Only a new mark shows the next stop.
     ...(one.redis.stopping?.isCalledOff === true && !one.member.pod.terminating && { [STOP_PARAMETER]: STOP_MARK.none }),
@@ -157,13 +159,17 @@ export const configure: Policy = ({ facts, found, memory }): Step => {
   const smallerSince = bySize < current ? (memory.smallerSince ?? facts.at) : undefined;
   const next = neededReplicas(facts, found, nextMinReplicas(facts, found, current, bySize, smallerSince));
   const size = next === bySize ? counted : sizeFor(next);
+  const maxLagS = extendedMaxLagS(facts, found);
   const actions: Action[] = [];
   // Leave a held server alone: one of these parameters shows the hold, and `unfinished` restores it.
   for (const one of redisUp(facts).filter(({ redis }) => !isHeld(redis))) {
     const needed = minReplicasFor(size, one.member.pod.settings);
-    const wanted = wantedParameters(one, one.member === found.member ? minReplicasOfMaster(facts, found, needed) : needed);
+    const wanted =
+      one.member === found.member
+        ? wantedParameters(one, minReplicasOfMaster(facts, found, needed), maxLagS)
+        : wantedParameters(one, needed);
     const wrong = Object.entries(wanted).filter(([name, value]) => one.redis.parameters[name] !== value);
     if (wrong.length > 0) actions.push({ kind: "configure-redis", member: one.member, parameters: Object.fromEntries(wrong) });
   }
-  return { actions, memory: { smallerSince } };
+  return { actions, notices: maxLagS === undefined ? [] : [replicasBusy(found)], memory: { smallerSince } };
 };

@@ -39,6 +39,10 @@ function replicasInCopy(facts: GroupFacts, master: RedisMember): number {
   return unfinished.filter(isCopying).length + unlisted.length;
 }
 
+/** Whether the user has chosen min-replicas-to-write, by an annotation or in the server's configuration. */
+export const userDemandsReplicas = ({ member, redis }: RedisMember): boolean =>
+  member.pod.settings.minReplicasToWrite !== undefined || (redis.report?.minReplicas ?? 0) > 0;
+
 /** Whether an annotation asks that a write is refused rather than left without a copy. */
 const demandsCopies = ({ member }: RedisMember): boolean => (member.pod.settings.minReplicasToWrite ?? 0) > 0;
 
@@ -63,5 +67,3 @@ export function standingMinReplicas(facts: GroupFacts, master: RedisMember): num
   if (ofOthers.length === 0) return own;
   return Math.min(own, Math.max(minReplicasFor(members.length, master.member.pod.settings), ...ofOthers));
 }
-
-export { MIN_REPLICAS } from "../../model/min-replicas.ts";

@@ -24,7 +24,7 @@ import { minReplicasFor } from "../../model/settings.ts";
 import { isEnding } from "../../model/stopping.ts";
 import { REPLICATION } from "../../model/timing.ts";
 import type { Policy } from "./policy.ts";
-import { countedByRedis, replicasWithData } from "./replica-count.ts";
+import { countedByRedis, replicasWithData, userDemandsReplicas } from "./replica-count.ts";
 
 /** In these states a guard knows the size of its group, so it raises min-replicas-to-write when a replica is back. */
 const KNOWS_GROUP: ReadonlySet<GuardReport["state"]> = new Set(["armed", "unconnected", "proxied"]);
@@ -37,7 +37,7 @@ export function neededReplicas(facts: GroupFacts, master: RedisMember, strict: n
 }
 
 function mayLower(facts: GroupFacts, { member, redis }: RedisMember): boolean {
-  const isChosenByUser = member.pod.settings.minReplicasToWrite !== undefined || (redis.report?.minReplicas ?? 0) > 0;
+  const isChosenByUser = userDemandsReplicas({ member, redis });
   const guardRaisesAgain = redis.guard?.standing === "good" && KNOWS_GROUP.has(redis.guard.state);
   if (isChosenByUser || !guardRaisesAgain || isEnding(member) || masterMayBeChanging(facts)) return false;
   const address = addressOf(member);

@@ -50,3 +50,35 @@ readiness follows the age of what a replica lacks, not its size:
       plan: []
     - at: 15s
       plan: [mark b not in sync]
+
+the master's limit for silent replicas is a lease that each round renews:
+  show: [configure-redis]
+  rounds:
+    - &blocked
+      redis: { a: master 1000 standing=good, b: timeout known linked=a lag=2, c: timeout known linked=a lag=3 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: [configure a min-replicas-max-lag=4]
+      says: [ReplicasBusy]
+    - at: 27s
+      redis: { a: master 1000 standing=good lag=4, b: timeout known linked=a lag=29, c: timeout known linked=a lag=30 }
+      plan: [configure a min-replicas-max-lag=30]
+    - at: 28s
+      when: one replica is back
+      redis: { b: replica a 1000 }
+      plan: [configure a min-replicas-max-lag=3]
+
+there is no lease in any doubt, or against the user's choice:
+  show: [configure-redis]
+  rounds:
+    - *blocked
+    - { at: 1s, sentinels: { c: a 7 unanswered=1s }, plan: [] }
+    - { at: 2s, sentinels: { c: timeout }, plan: [] }
+    - { at: 3s, when: no guard, sentinels: { c: a 7 }, redis: { a: master 1000 }, plan: [] }
+    - { at: 4s, redis: { a: master 1000 standing=good own-min=1 }, plan: [] }
+    - { at: 5s, redis: { a: master 1000 standing=good lag=2 }, settings: { minReplicasMaxLagS: 2 }, plan: [] }
+    - at: 6s
+      when: "`durability: replicated`"
+      redis: { a: master 1000 standing=good }
+      settings: { minReplicasMaxLagS: 3, minReplicasToWrite: 1, minReplicasIsMinimum: true }
+      plan: []

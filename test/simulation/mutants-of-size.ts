@@ -94,7 +94,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the last complete copy never ends for an unfinished one",
     needs: "large dataset",
     plan: "way-back-with-slow-copy.json",
-    changes: [change("handlers/policies/last-pod.ts", "mark(hasAllData(successor, found))", "mark(true)")],
+    changes: [change("handlers/policies/last-pod.ts", "mark(hasAllData(successor, found, memory.offsets))", "mark(true)")],
   },
   {
     name: "size: the webhook lets the last pod go",

@@ -143,6 +143,12 @@ export class Watcher {
     if (values.get(MAX_LAG) === HELD) return this.#finishHold(role);
     this.#heldSince = undefined;
     await this.#raiseMinReplicas(role, Number(values.get("min-replicas-to-write")));
+    if (Number(values.get(MAX_LAG)) > this.#pod.maxLagS) await this.#restoreMaxLag();
+  }
+
+  async #restoreMaxLag(): Promise<void> {
+    const pod = this.#pod;
+    if ((await handlersAreAway(pod)) && !pod.isStopping()) await own(pod, "CONFIG", "SET", MAX_LAG, String(pod.maxLagS));
   }
 
   async #finishHold(role: string): Promise<void> {
