@@ -1,5 +1,7 @@
 /** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
+
 import { REASON } from "./reasons.ts";
+import type { WatchedWork } from "./work.ts";
 
 /** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
 export interface Obstacle {
@@ -51,6 +53,8 @@ export interface Usage {
   readonly enforced: Readonly<Record<"maxmemory" | "maxclients" | "outputBuffer" | "queryBuffer", number>>;
   /** how far a running snapshot (keys), download (bytes) and load (bytes) are */
   readonly done: Readonly<Record<"saved" | "received" | "loaded", number>>;
+  /** where each of them ends */
+  readonly total?: Usage["done"];
 }
 
 /** The progress of a pod that is not ready or not in sync. */
@@ -59,6 +63,8 @@ export interface PodProgress {
   readonly best: Readonly<Record<string, number>>;
   /** when a value last rose */
   readonly at: number;
+  /** a child process does the work, and reports seldom */
+  readonly isInFork?: boolean;
   /** the server that the pod copies from, and its `fullSyncs` when the copy began */
   readonly source?: { readonly runId: string; readonly fullSyncs: number } | undefined;
 }
@@ -84,6 +90,8 @@ export interface ExplainedKill {
 export interface CausesMemory {
   /** by pod UID */
   readonly progress?: ReadonlyMap<string, PodProgress> | undefined;
+  /** by pod UID */
+  readonly work?: ReadonlyMap<string, WatchedWork> | undefined;
   /** since when redis-ha has reported that it waits */
   readonly waitingSince?: number | undefined;
   readonly stall?: RepeatedMessage | undefined;

@@ -14,6 +14,7 @@ import type { Level } from "./reasons.ts";
 import type { Phase, Restoration } from "./restore.ts";
 import type { Survival } from "./survival.ts";
 import type { Timeline } from "./timeline.ts";
+import type { Work } from "./work.ts";
 import type { Intended, Writes } from "./writes.ts";
 
 /**
@@ -63,6 +64,8 @@ export interface GroupSummary extends GroupId {
   readonly intended?: Intended;
   /** absent: the group is calm, or its state does not pass by itself */
   readonly passing?: Passing;
+  /** the saves, copies, loads and rewrites that run; absent: there are none */
+  readonly work?: readonly Work[];
   /** the reasons of the Warnings that stand; absent: there are none */
   readonly warnings?: readonly string[];
 }

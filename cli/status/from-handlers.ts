@@ -18,6 +18,7 @@ export function fromHandlers(status: GroupStatus, readAt: number): PrintedGroup 
     writes: status.writes,
     intended: status.intended,
     passing: status.passing,
+    work: status.work,
     halted,
     notices: notes.map(({ reason, message }) => ({ reason, message })),
     master,

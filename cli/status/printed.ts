@@ -16,6 +16,7 @@ import type {
 } from "../../model/status.ts";
 import type { Survival } from "../../model/survival.ts";
 import type { Timeline } from "../../model/timeline.ts";
+import type { Work } from "../../model/work.ts";
 import type { Intended, Writes } from "../../model/writes.ts";
 
 /** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
@@ -85,6 +86,8 @@ export interface PrintedGroup {
   readonly intended?: Intended | undefined;
   /** absent: the group is calm, or its state does not pass by itself */
   readonly passing?: Passing | undefined;
+  /** the saves, copies, loads and rewrites that run; absent: there are none, or `source` is "kubernetes" */
+  readonly work?: readonly Work[] | undefined;
   readonly halted: string | undefined;
   /** current problems, in the order in which the handlers found them */
   readonly notices: readonly Pick<Note, "reason" | "message">[];

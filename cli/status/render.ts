@@ -10,6 +10,7 @@ import { isBehind } from "../../model/status.ts";
 import { meaningOf } from "../../model/step-meanings.ts";
 import type { Risk } from "../../model/survival.ts";
 import type { Timeline } from "../../model/timeline.ts";
+import { workText } from "../../model/work.ts";
 import { refusalOf, writesText } from "../../model/writes.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
 import { announcementText } from "./announcement-words.ts";
@@ -55,7 +56,18 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
       .filter(({ level }) => level === "warning")
       .map((risk) => `  ${colors.yellow("!")} ${namespace}/${cluster}: ${riskText(risk)}`),
   );
-  return [...table([head, ...rows]), ...sourceLines(notLive[0] ?? groups[0], colors), ...which, ...refusals, ...causes, ...risks];
+  const working = sorted.flatMap(({ namespace, cluster, work = [] }) =>
+    work.map((one) => `    ${namespace}/${cluster}: ${workText(one, duration)}`),
+  );
+  return [
+    ...table([head, ...rows]),
+    ...sourceLines(notLive[0] ?? groups[0], colors),
+    ...which,
+    ...refusals,
+    ...causes,
+    ...risks,
+    ...working,
+  ];
 }
 
 function archiveCell({ archive, restore, seenAt }: PrintedGroup, colors: Colors): string {
@@ -71,6 +83,7 @@ export function renderGroup(group: PrintedGroup, colors: Colors, now: number): s
   return [
     firstLine(group, colors),
     ...(group.intended === undefined ? [] : [`  progress ${group.intended.progress}`]),
+    ...(group.work ?? []).map((work) => `  work     ${workText(work, duration)}`),
     ...masterLines(group, now),
     ...versionLines(group.pods),
     ...(group.intended === undefined ? (group.survival?.risks ?? []) : []).map((risk) => `  risk     ${riskText(risk)}`),

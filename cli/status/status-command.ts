@@ -75,11 +75,15 @@ async function watch(target: Target, group: string | undefined, flags: Flags): P
   }
 }
 
+/** In a pipe or a file, long work is printed again after this many percent. */
+const PERCENT_STEP = 10;
+
 /** Renders the status without values that change constantly. `watch` compares this text to detect a change. */
 function essential(groups: readonly PrintedGroup[]): string {
   const stable = groups.map((group) => ({
     ...group,
     seenAt: 0,
+    work: group.work?.map((work) => ({ ...work, percent: Math.floor((work.percent ?? 0) / PERCENT_STEP), secondsLeft: 0 })),
     pods: group.pods.map((pod) => ({
       ...pod,
       link: pod.link.replaceAll(/\d+/g, ""),

@@ -91,6 +91,7 @@ const GROUP = Compile(
       runTime: object({ settings: list(text), users: list(text) }),
       writes: object({ accepted: { type: "boolean" } }, { cause: name, message: text, help: text }),
       passing: object({ waitsFor: text }, { lateMaster: name }),
+      work: list(object({ pod: name, phase: name }, { percent: number, secondsLeft: number })),
       intended: object({ condition: name, progress: text }),
       record: object({ pod: text, since: text, reason: name }),
     },

@@ -13,7 +13,7 @@ import { copyOf } from "../../model/short.ts";
 import { copyLoadOf, OF_COPY_LOAD } from "./copy-load.ts";
 
 /** Matches the names of the statistics in INFO that `usageOf` reads. */
-const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_pro|client_\w+_buffer_limit/;
+const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|client_\w+_buffer_limit/;
 
 /** The error counter that `usageOf` reads. */
 const OOM_ERRORS = "errorstat_OOM";
@@ -377,6 +377,11 @@ function usageOf(info: ReadonlyMap<string, string>, number: (text: string | unde
       saved: of("current_save_keys_processed"),
       received: of("master_sync_read_bytes"),
       loaded: of("loading_loaded_bytes"),
+    },
+    total: {
+      saved: Math.max(0, of("current_save_keys_total")),
+      received: Math.max(0, of("master_sync_total_bytes")),
+      loaded: Math.max(0, of("loading_total_bytes")),
     },
   };
 }

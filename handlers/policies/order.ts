@@ -24,6 +24,7 @@ import { invalidReplies } from "./invalid-replies.ts";
 import { kills } from "./kills.ts";
 import { lastPod } from "./last-pod.ts";
 import { limits } from "./limits.ts";
+import { longWork } from "./long-work.ts";
 import { lostPods, writeOff } from "./lost-pods.ts";
 import { marks } from "./marks.ts";
 import { otherControllers } from "./other-controllers.ts";
@@ -233,5 +234,6 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },
+  { policy: longWork, does: "measures how far each save, copy, load and rewrite is", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },
 ];

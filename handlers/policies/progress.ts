@@ -2,11 +2,11 @@
 
 import { hasCaughtUp, type RecentOffsets } from "../../model/caught-up.ts";
 import type { Obstacle, PodProgress } from "../../model/causes.ts";
-import { dataState } from "../../model/data-state.ts";
+import { dataState, withFirstRewrite } from "../../model/data-state.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
-import { LAG } from "../../model/timing.ts";
+import { CAUSES, LAG } from "../../model/timing.ts";
 
 /** The server that a replica copies from: a member, or a plain Redis in an adoption. */
 export interface CopySource {
@@ -64,7 +64,8 @@ function steps({ pod, redis, sentinel }: MemberFact): Record<string, number> {
 function work(redis: RedisUp, source: RedisUp | undefined): Record<string, number> {
   const { usage, loading, syncing, linkUp, offset } = redis;
   const { received = 0, loaded = 0, saved = 0 } = usage?.done ?? {};
-  if (dataState(redis) === "in-memory") return { rewritten: saved };
+  // A rewrite can wait for a snapshot, which has the same counter.
+  if (dataState(redis) === "in-memory") return { [redis.rewrite?.isRunning === true ? "rewritten" : "savedBefore"]: saved };
   return {
     ...(loading ? { [syncing ? "loadedCopy" : "loadedFile"]: loaded } : {}),
     ...(syncing ? { received } : {}),
@@ -85,9 +86,16 @@ function advance(facts: GroupFacts, before: PodProgress | undefined, own: Record
   return {
     best: { ...best, ...Object.fromEntries(risen) },
     at: before === undefined || risen.length > 0 ? facts.at : before.at,
+    isInFork: redis !== undefined && writesFirstFile(redis),
     source,
   };
 }
+
+const writesFirstFile = ({ rewrite }: RedisUp): boolean => rewrite?.isFirst === true && rewrite.isRunning && !rewrite.lastFailed;
+
+/** When work that makes no further progress counts as stalled. */
+export const stallsAt = ({ at, isInFork }: Pick<PodProgress, "at" | "isInFork">): number =>
+  at + (isInFork === true ? CAUSES.forkStallMs : CAUSES.stallMs);
 
 /** Returns the progress of each pod that is not settled, and of each plain Redis that copies from the group, by UID. */
 export function podProgressOf(
@@ -101,7 +109,9 @@ export function podProgressOf(
     if (!isSettled(facts, member, hasMaster, offsets))
       now.set(uid, advance(facts, before?.get(uid), steps(member), ownRedis(member)));
   }
+  // The way back waits for every rewrite of the plain Redis (last-pod.ts).
   for (const { uid, redis } of facts.outsiders)
-    if (redis.state === "up" && redis.role === "replica") now.set(uid, advance(facts, before?.get(uid), {}, redis));
+    if (redis.state === "up" && redis.role === "replica")
+      now.set(uid, advance(facts, before?.get(uid), {}, withFirstRewrite(redis, undefined, false)));
   return now;
 }

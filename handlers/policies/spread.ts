@@ -10,6 +10,7 @@ import { REASON, type Reason } from "../../model/reasons.ts";
 import { isRunning } from "../../model/restore.ts";
 import { type Move, REASON_OF, type SpreadMemory, type Survival } from "../../model/survival.ts";
 import { SPREAD } from "../../model/timing.ts";
+import { awaitsWork } from "./long-work.ts";
 import { helpfulMoves, type Layout, layoutOf, shortfall, works } from "./losses.ts";
 import { type Context, NOTHING, type Policy } from "./policy.ts";
 import { survivalOf } from "./survival.ts";
@@ -43,7 +44,8 @@ export const spread: Policy = (context) => {
   }
   const layout = layoutOf(facts, found.member);
   const seen = track(facts, layout, before);
-  const settled = facts.at - seen.podsSince >= (isWhole(layout) && !isMixed(layout) ? SPREAD.calmMs : SPREAD.stuckMs);
+  const isUnchanged = facts.at - seen.podsSince >= (isWhole(layout) && !isMixed(layout) ? SPREAD.calmMs : SPREAD.stuckMs);
+  const settled = isUnchanged && !awaitsWork(context.memory, facts.at);
   const { remedy, moving = false, asked, action } = confirmMove(facts, layout, seen) ?? nextMove(context, layout, seen, settled);
   const unrest = unrestOf(facts, layout, memory);
   const survival = survivalOf(facts, layout, { unrest, settled, moving, remedy, notices });

@@ -11,7 +11,7 @@ import { REASON, type Reason } from "../../model/reasons.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { withValue } from "./limits.ts";
 import type { Context, Policy } from "./policy.ts";
-import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf } from "./progress.ts";
+import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf, stallsAt } from "./progress.ts";
 import { helpFor, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
@@ -38,12 +38,12 @@ export const stalls: Policy = (context) => {
   const wait = facts.members.length === 0 ? undefined : notices.find(({ reason }) => WAITS.has(reason));
   const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
   const standing = facts.members.filter(({ pod }) => {
-    const since = progress.get(pod.uid)?.at ?? facts.at;
-    return facts.at - since >= CAUSES.stallMs + (pod.terminating ? pod.graceMs : 0);
+    const own = progress.get(pod.uid);
+    return own !== undefined && facts.at >= stallsAt(own) + (pod.terminating ? pod.graceMs : 0);
   });
-  const lastStep = Math.max(waitingSince ?? facts.at, ...[...progress.values()].map(({ at }) => at));
+  const waitStallsAt = Math.max(...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt));
   const refused = ofFailedCreate(facts);
-  const waited = wait !== undefined && facts.at - lastStep >= CAUSES.stallMs ? ofWait(facts, wait) : undefined;
+  const waited = wait !== undefined && facts.at >= waitStallsAt ? ofWait(context, wait) : undefined;
   const now = standing.length > 0 ? ofPods(context, standing, progress) : (refused ?? waited);
   const stall = now && keepMessage(memory.stall, now);
   return {
@@ -62,10 +62,16 @@ function keepMessage(before: RepeatedMessage | undefined, now: RepeatedMessage):
   return isSamePod && now.seenAt - before.seenAt < CAUSES.lingerMs ? before : now;
 }
 
-const ofWait = (facts: GroupFacts, { reason, message }: Notice): RepeatedMessage => ({
-  message: `${reason === REASON.Adopting ? "the adoption" : "the choice of a master"} has made no progress for a minute: ${message}`,
+/** An adoption ends with the group's first master. A master that leaves gives its data to the plain Redis instead. */
+function moveOfData({ facts, found }: Context): string {
+  const isLeaving = facts.leaving !== undefined || (found.kind === "confirmed" && found.member.pod.terminating);
+  return isLeaving ? "the way back" : "the adoption";
+}
+
+const ofWait = (context: Context, { reason, message }: Notice): RepeatedMessage => ({
+  message: `${reason === REASON.Adopting ? moveOfData(context) : "the choice of a master"} has made no progress for a minute: ${message}`,
   subject: `${reason} ${message}`,
-  seenAt: facts.at,
+  seenAt: context.facts.at,
 });
 
 export const failedCreateMessage = ({ workload, message, help }: FailedCreate): string =>
@@ -106,7 +112,7 @@ function ofPods(
   if (!isReported(member) && facts.podEvents?.get(pod.uid) === "reading") return undefined;
   const { kind, words, help } = causeOf(facts, member, progress.get(pod.uid));
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
-  const during = facts.outsiders.length > 0 ? "the adoption waits: " : "";
+  const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
   return {
     message: withHelp(`${during}pod ${pod.name}${more} has made no progress for a minute: ${words}`, help),
     subject: `${pod.uid} ${kind}`,

@@ -2,6 +2,7 @@
  * The Prometheus metrics of each group. Each scrape computes them from the same status that the page and the command
  * line show.
  */
+
 import { Counter, Gauge, type Registry } from "prom-client";
 import type { Usage } from "../../model/causes.ts";
 import { ownRedis, redisUp } from "../../model/members.ts";
@@ -10,6 +11,7 @@ import { refusalOf } from "../../model/writes.ts";
 import type { GroupView } from "../group/loop.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";
+import { WORK_GAUGES, WORK_LABELS } from "./work-metrics.ts";
 
 const STATES: readonly Exclude<GroupState, "unknown">[] = ["ok", "degraded", "waiting", "masterless", "halted", "handover"];
 
@@ -216,7 +218,7 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
     // A scrape collects the gauges in the order of their registration. This gauge is the first, so it sets the values
     // of all gauges. The status of each group is then computed only once.
     collect: () => {
-      for (const gauge of [states, pauses, ...[...flags, ...numbers].map((one) => one.gauge)]) gauge.reset();
+      for (const gauge of [states, pauses, ...[...flags, ...numbers, ...ofWork].map((one) => one.gauge)]) gauge.reset();
       for (const view of views()) setValues(view);
     },
   });
@@ -231,6 +233,14 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
       const found = value(status, view);
       if (found !== undefined) gauge.set(labels, found);
     }
+    setWork(status);
+  };
+  const setWork = ({ namespace, cluster, work = [] }: GroupSummary): void => {
+    for (const one of work)
+      for (const { gauge, value } of ofWork) {
+        const found = value(one);
+        if (found !== undefined) gauge.set({ namespace, group: cluster, member: one.pod, phase: one.phase }, found);
+      }
   };
   const pauses = new Counter({
     name: "redis_ha_guard_pauses_total",
@@ -241,6 +251,10 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
   const flags = FLAGS.map(({ name, help, labelNames, series }) => ({
     series,
     gauge: new Gauge({ name, help, labelNames: ["namespace", "group", ...labelNames], registers }),
+  }));
+  const ofWork = WORK_GAUGES.map(({ name, help, value }) => ({
+    value,
+    gauge: new Gauge({ name, help, labelNames: ["namespace", "group", ...WORK_LABELS], registers }),
   }));
   const numbers = GAUGES.map(({ name, help, value }) => ({
     value,

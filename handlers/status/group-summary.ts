@@ -2,6 +2,7 @@
  * Computes the state, the member counts and the lag of a group from its `GroupView`. Uses the same functions as the
  * policies to find the master and the needed majority. Pure.
  */
+
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
@@ -11,6 +12,7 @@ import type { GroupState, GroupSummary } from "../../model/status.ts";
 import { refusalOf, type Writes } from "../../model/writes.ts";
 import type { GroupView } from "../group/source.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
+import { runningWork } from "../policies/long-work.ts";
 import { intendedOf } from "./intended.ts";
 import { lagOf } from "./member-status.ts";
 import { passingOf, waitingForReplicas } from "./passing.ts";
@@ -75,6 +77,7 @@ export function groupSummary(seen: Seen): GroupSummary {
     },
     ...largestLag(facts, found),
     ...modeOf(facts),
+    ...workOf(seen, facts),
     ...(survival === undefined ? {} : { survival }),
     ...(writes === undefined ? {} : { writes }),
     ...(intended === undefined ? {} : { intended }),
@@ -105,6 +108,12 @@ function masterOf({ masterService }: GroupFacts, found: FoundMaster): Pick<Group
   const { name, uid } = found.member.pod;
   const record = masterService?.record;
   return { master: name, ...(record?.uid === uid && !isClaim(record) ? { since: record.since } : {}) };
+}
+
+function workOf(seen: Seen, facts: GroupFacts): Pick<GroupSummary, "work"> {
+  if (seen.plan === undefined || isBlocked(seen) || facts.members.length === 0) return {};
+  const work = [...runningWork(seen.plan.memory, facts.at).values()];
+  return work.length === 0 ? {} : { work };
 }
 
 function modeOf({ masterService }: GroupFacts): Pick<GroupSummary, "mode"> {

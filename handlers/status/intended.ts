@@ -74,6 +74,7 @@ function adopting(facts: GroupFacts, isStalled: boolean): Intended | undefined {
 function copyStep(replica: RedisUp | undefined): string {
   if (replica?.loading === true) return "loads the copied data";
   if (replica?.syncing === true) return `copies the data (${mebibytes(replica.usage?.done.received ?? 0)} so far)`;
+  if (replica?.linkUp === true && replica.rewrite !== undefined) return "has the data and writes its append-only file";
   return replica?.linkUp === true ? "has the data and takes over next" : "is about to copy the data";
 }
 

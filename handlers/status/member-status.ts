@@ -2,7 +2,7 @@
 
 import { PLAYER } from "../../model/archive.ts";
 import type { Usage } from "../../model/causes.ts";
-import { dataState } from "../../model/data-state.ts";
+import { dataState, listedHasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts, MemberFact, RedisDown, RedisUp, ServerDown } from "../../model/facts.ts";
 import { hasGuard } from "../../model/guard.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
@@ -21,7 +21,8 @@ interface Lag {
 export function lagOf(member: MemberFact, found: FoundMaster): Lag | undefined {
   if (found.kind !== "confirmed") return undefined;
   const seen = found.redis.replicas.find((replica) => replica.online && sameAddress(addressOf(member), replica));
-  if (seen === undefined) return undefined;
+  // A replica that still loads would seem to lack every byte that the master has ever written.
+  if (seen === undefined || !listedHasCopy(seen, ownRedis(member), found.address)) return undefined;
   // The master's copy of the offset is usually older, because a replica reports its offset only once a second. That
   // copy is the fallback if the replica does not answer.
   const offset = Math.max(seen.offset, ownRedis(member)?.offset ?? 0);

@@ -100,6 +100,8 @@ export const ROLL_OUT = {
 export const CAUSES = {
   /** A pod or an adoption without progress for this long is reported. The messages call it "a minute". */
   stallMs: 60_000,
+  /** The same for a save or a rewrite that runs. It reports only after each 1,024 keys, however large, and not in its last fsync. */
+  forkStallMs: 300_000,
   /** How long the status shows a single occurrence, such as a kill. */
   shownMs: 900_000,
   /** A warning outlasts its condition by this time, so that a condition that comes and goes gives one Event. */

@@ -1,8 +1,9 @@
 /** The list of all groups, the worst state first. */
 
 import { plural } from "../../model/plural.ts";
+import { workText } from "../../model/work.ts";
 import { refusalOf, writesText } from "../../model/writes.ts";
-import { bytes } from "../model/format.ts";
+import { bytes, duration } from "../model/format.ts";
 import { type StateWord, spaced, wordOf } from "../model/words.ts";
 import type { GroupRow, Overview } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
@@ -107,12 +108,13 @@ function rowView(row: GroupRow, now: number): Piece {
 }
 
 /** A second line for what the state's word does not say: why writes fail, how far a change is, or the Warnings. */
-function remarkView({ writes, intended, warnings = [], staleSince }: GroupRow): Piece | undefined {
+function remarkView({ writes, intended, work = [], warnings = [], staleSince }: GroupRow): Piece | undefined {
   if (staleSince !== undefined) return undefined;
   const refusal = refusalOf(writes);
   const remarks = [
     ...(refusal === undefined ? [] : [writesText(refusal)]),
     ...(intended === undefined ? [] : [intended.progress]),
+    ...work.map((one) => workText(one, duration)),
     ...(warnings.length === 0 ? [] : [`warnings: ${warnings.map(spaced).join(", ")}`]),
   ];
   return remarks.length === 0 ? undefined : h("span", { class: "group-remark" }, remarks.join("; "));

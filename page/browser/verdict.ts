@@ -20,6 +20,7 @@ export function verdictView(verdict: Verdict, now: number): Piece {
       { role: "status" },
       h("h2", { id: "verdict", class: "verdict-state" }, badge(state), h("span", { class: "headline" }, headline)),
     ),
+    verdict.work.length === 0 ? undefined : h("div", { class: "work" }, ...verdict.work.map(workView)),
     h(
       "dl",
       { class: "answers" },
@@ -46,6 +47,15 @@ export function verdictView(verdict: Verdict, now: number): Piece {
     ),
   );
 }
+
+const workView = ({ text, percent }: Verdict["work"][number]): Piece =>
+  h(
+    "p",
+    {},
+    h("progress", { max: "100", "aria-hidden": "true", ...(percent !== undefined && { value: String(percent) }) }),
+    " ",
+    text,
+  );
 
 const answer = (question: string, value: Piece, detail: string | undefined): Piece =>
   h(

@@ -5,10 +5,11 @@ import { reasonOfChange, timelineOfRecord } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Note, RestoreStatus } from "../../model/status.ts";
 import { REASON_OF, survivalText } from "../../model/survival.ts";
+import { workText } from "../../model/work.ts";
 import { refusalOf } from "../../model/writes.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
-import { bytes, clock } from "./format.ts";
+import { bytes, clock, duration } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
 import { because, downWord, STATE, type StateWord, wordOf } from "./words.ts";
 
@@ -16,6 +17,8 @@ export interface Verdict {
   readonly state: StateWord;
   /** one sentence for the state */
   readonly headline: string;
+  /** each save, copy, load and rewrite that runs */
+  readonly work: readonly { readonly text: string; readonly percent: number | undefined }[];
   /** the confirmed master */
   readonly master: string | undefined;
   /** the last confirmed master, if there is none now */
@@ -38,7 +41,8 @@ export function verdictOf(group: GroupDetail, news: readonly NewsItem[]): Verdic
   );
   const own = group.notes.filter(({ reason }) => group.intended === undefined || reason !== REASON.WaitingForPods);
   const notes = [...own, ...risks].sort((a, b) => RANK[a.level] - RANK[b.level]);
-  const common = { state: wordOf(group), headline: headlineOf(group), advice: adviceFor(group), notes };
+  const work = (group.work ?? []).map((one) => ({ text: sentence(workText(one, duration)), percent: one.percent }));
+  const common = { work, state: wordOf(group), headline: headlineOf(group), advice: adviceFor(group), notes };
   return group.master === undefined
     ? { ...common, ...withoutMaster(group, notes) }
     : { ...common, ...withMaster(group, group.master, news) };

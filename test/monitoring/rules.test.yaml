@@ -42,6 +42,37 @@ tests:
       - { eval_time: 10m, alertname: RedisHaTlsProcessFailed, exp_alerts: [] }
       - { eval_time: 10m, alertname: RedisHaUnhandledErrors, exp_alerts: [] }
 
+  - name: copies raise no alert until they stand still, but an outage does during a load
+    interval: 1m
+    input_series:
+      - series: 'redis_ha_group_replicas_attached{pod="one",namespace="shop",group="cache"}'
+        values: "0x60"
+      - series: 'redis_ha_group_redis_pods{pod="one",namespace="shop",group="cache"}'
+        values: "3x60"
+      - series: 'redis_ha_group_warning{pod="one",namespace="shop",group="cache",reason="WritesWithoutCopy"}'
+        values: "1x60"
+      - series: 'redis_ha_group_work_progressing{pod="one",namespace="shop",group="cache",member="b",phase="copy"}'
+        values: "1x20 0x40"
+      - series: 'redis_ha_group_work_progressing{pod="one",namespace="shop",group="cache",member="c",phase="load"}'
+        values: "1x40 0x20"
+      - series: 'redis_ha_group_state{pod="one",namespace="shop",group="cache",state="masterless"}'
+        values: "0x30 1x30"
+    alert_rule_test:
+      - { eval_time: 20m, alertname: RedisHaReplicaMissing, exp_alerts: [] }
+      - { eval_time: 35m, alertname: RedisHaWarningStands, exp_alerts: [] }
+      - eval_time: 35m
+        alertname: RedisHaReplicaMissing
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, group: cache }
+      - eval_time: 35m
+        alertname: RedisHaGroupMasterless
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, group: cache }
+      - eval_time: 55m
+        alertname: RedisHaWarningStands
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, group: cache, reason: WritesWithoutCopy }
+
   - name: a halted group, told by one replica only
     interval: 15s
     input_series:

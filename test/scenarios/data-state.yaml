@@ -107,6 +107,10 @@ a first append-only file that does not get on is reported:
       plan: []
       says: []
     - at: 61s
+      when: a rewrite reports only after each 1,024 keys
+      plan: []
+      says: []
+    - at: 301s
       plan: []
       says: [Stalled]
 

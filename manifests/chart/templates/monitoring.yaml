@@ -80,8 +80,12 @@ spec:
             description: "No replica can become master until more sentinels answer."
             runbook_url: {{ .Values.monitoring.docs }}docs/runbooks.md#redishaquorumlost
         - alert: RedisHaReplicaMissing
+          # A pod whose copy or load makes progress is not missing.
           expr: >-
             max by (namespace, group) (redis_ha_group_replicas_attached) < max by (namespace, group) (redis_ha_group_redis_pods) - 1
+            unless on (namespace, group)
+            sum by (namespace, group) (max by (namespace, group, member) (redis_ha_group_work_progressing{phase=~"copy|load"}))
+            + max by (namespace, group) (redis_ha_group_replicas_attached) >= max by (namespace, group) (redis_ha_group_redis_pods) - 1
             unless on (namespace, group) redis_ha_group_intended
           for: 10m
           labels: { severity: warning }
@@ -148,6 +152,8 @@ spec:
             max by (namespace, group, reason) (redis_ha_group_warning{
             reason!~"Halted.*|QuorumLost|AtRisk|ArchiveFailing|ArchiveNoReplica|MemoryLow|MaxmemoryReached|MaxclientsReached",
             reason!~"ServerKilled|BufferLimitReached"})
+            unless on (namespace, group, reason) (redis_ha_group_warning{reason="WritesWithoutCopy"}
+            and on (namespace, group) redis_ha_group_work_progressing{phase=~"copy|load"} == 1)
           for: 10m
           labels: { severity: warning }
           annotations:
