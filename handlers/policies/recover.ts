@@ -92,7 +92,12 @@ export const recover: Policy = (context): Step => {
       REASON.WaitingForPods,
       `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
     );
-  return waitForClaim(context, up) ?? waitForRestart(context, up, record) ?? choose(context, up, record);
+  return (
+    waitForSilentLoad(facts, up, record) ??
+    waitForClaim(context, up) ??
+    waitForRestart(context, up, record) ??
+    choose(context, up, record)
+  );
 };
 
 /**
@@ -103,6 +108,19 @@ export const recover: Policy = (context): Step => {
 function configureSentinelsToVote({ facts, found }: Context): Action[] {
   if (silentSentinels(facts).length === 0 || found.kind !== "named" || found.member === undefined) return [];
   return watchAll(facts, found.address);
+}
+
+/**
+ * A server answers nothing while it loads one large value. A long load has used up `recovery-wait` by then, so that wait
+ * begins again with the server's silence. Otherwise an older volume would win, or the group would halt.
+ */
+function waitForSilentLoad(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): Step | undefined {
+  if (up.some((one) => one.redis.keys > 0 && hasLastMastersFiles(one, record))) return undefined;
+  const loading = redisMembers(facts).filter(({ pod, redis }) => {
+    const mayRun = !pod.terminating && !pod.containerEnded && (redis?.state === "timeout" || redis?.state === "unknown");
+    return mayRun && redis.last?.loading === true && (redis.missedMs ?? redis.forMs) < facts.settings.recoveryWaitMs;
+  });
+  return loading.length === 0 ? undefined : waiting(REASON.WaitingForPods, `${listed(loading.map(nameOf))} is loading its data`);
 }
 
 /** Unlike the wait for other volumes, this one never ends by itself: a pool has claims that no pod has used for long. */

@@ -67,3 +67,28 @@ the record that outlasts the way back starts no recovery:
       sentinels: { a: null, b: idle }
       pool: { original: data, siblings: [data-1-redis-ha], current: [data], hasPlainPod: true }
       plan: [copy from p to b]
+
+a silence in a long load is no halt:
+  about: the load has used up recovery-wait, and the server then reads one large value
+  rounds:
+    - redis: &loads { b: replica none 400 replid=old rdb=-60s, c: replica none 900 rdb=-5s loading }
+      pods: *both
+      sentinels: { b: idle, c: idle }
+      service: *recorded
+      pool: *moved
+      plan: []
+    - { at: 300s, redis: { c: timeout was-loading for=20s }, plan: [], because: [is loading its data] }
+    - { at: 500s, redis: { c: timeout was-loading for=220s }, plan: [mark service halted HaltedDataMissing] }
+
+a silence in a long load lets no older volume win:
+  about: the same without a pool, where the wait for a volume ends by itself
+  rounds:
+    - redis: *loads
+      pods: *both
+      sentinels: { b: idle, c: idle }
+      service: *recorded
+      plan: []
+    - { at: 300s, redis: { c: timeout was-loading for=20s }, plan: [], because: [is loading its data] }
+    - at: 310s
+      redis: { c: replica none 900 rdb=-5s }
+      plan: ["promote c for recovery after none: votes 0 epoch 8 others b told b c"]

@@ -40,7 +40,8 @@ export function redisOf(
   if (kind === "refused" || kind === "timeout" || kind === "denied" || kind === "invalid" || kind === "unknown") {
     const followed = words.text("followed");
     const link = line.match(/down=\S+/) ?? "";
-    const known = words.has("known") ? "replica none 1000" : undefined;
+    const loading = words.has("was-loading") ? "replica none 1000 loading" : undefined;
+    const known = words.has("known") ? "replica none 1000" : loading;
     const unattached = words.has("deferred") ? "replica none 1 keys=0 deferred" : known;
     const before = followed === undefined ? unattached : `replica ${followed} 1000 ${link}`;
     const ids = line.match(/replid2?=\S+/g)?.join(" ") ?? "";
