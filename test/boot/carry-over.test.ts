@@ -119,3 +119,19 @@ test.concurrent("a server without CONFIG, ACL and MODULE is adopted, and an Even
     expect(eventsOf(workload, /^NotCarriedOver/)).toEqual([expect.stringContaining("what CONFIG GET would show")]);
   });
 });
+
+test.concurrent("the status has the server's own word on its password and on the maxmemory of its start", async () => {
+  await Workload.run("redis 7.0", async (workload) => {
+    const args = ["--maxmemory", "64mb", ...QUICK];
+    const master = await workload.adopt(await workload.startPlain({ args }), { args });
+    const untilStatus = async (hasPassword: boolean): Promise<unknown> =>
+      await until(`hasPassword to be ${hasPassword}`, async () => {
+        const view = workload.handlers.view();
+        const redis = view && groupStatus(view).members[0]?.redis;
+        return redis?.state === "up" && redis.hasPassword === hasPassword && redis;
+      });
+    await untilStatus(true);
+    await configure(master, "config", "set", "maxmemory", "100mb", "requirepass", "");
+    expect(await untilStatus(false)).toMatchObject({ configuredMaxmemoryBytes: 64 * 2 ** 20 });
+  });
+});
