@@ -157,8 +157,8 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       change(
         "test/simulation/cluster/containers.ts",
-        "this.#run(site, proc, parameters, replicaof);",
-        'this.#run(site, proc, parameters, replicaof.ip.startsWith("127.") ? undefined : replicaof);',
+        "this.#run(site, proc, parameters, replicaof, defersLoad);",
+        'this.#run(site, proc, parameters, replicaof.ip.startsWith("127.") ? undefined : replicaof, defersLoad);',
       ),
     ],
   },
