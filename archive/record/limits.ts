@@ -15,8 +15,8 @@ export const RECORD = {
   bufferBytes: 32 * MIB,
   /** So many more wait on disk: over two minutes at 15 MB/s. Beyond that, the recorder leaves its Redis. */
   spoolBytes: 2048 * MIB,
-  /** The spool leaves this much of the disk free. By default, a kubelet evicts pods below 15%. */
-  freeDiskShare: 0.2,
+  /** The spool leaves this much of the disk free. By default, a kubelet evicts pods below 15%, and frees images only up to 20%. */
+  freeDiskShare: 0.16,
   /** How long a request for a base is repeated while the store is away. The fork of the server lives meanwhile. */
   basePatienceMs: 120_000,
   /** Meanwhile the snapshot is read at about 256 KiB/s, up to this size (trickle.ts). */

@@ -44,6 +44,10 @@ export class Outbox {
     return (this.#spool?.bytes ?? 0) > 0;
   }
 
+  get spoolRefusal(): string | undefined {
+    return this.#spool?.refusal;
+  }
+
   add(entry: Piece | Fork, frames: readonly Buffer[]): void {
     this.#bytesInMemory += entry.bytes;
     if (this.#waiting.push({ entry, frames }) === 1) this.emptied = this.#send();

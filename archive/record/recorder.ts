@@ -267,8 +267,10 @@ export class Recorder {
         if (batch.heldBytes > commandBytes) throw new Error(`a command or transaction had more than ${commandBytes / MIB} MiB`);
         if (!(await this.#outbox.makeRoom())) break;
       }
-      this.#problems.link = `the store of ${this.#options.store.name} is too slow for the writes`;
-      return this.#outbox.error ?? this.#problems.link;
+      const { error, spoolRefusal } = this.#outbox;
+      const noRoom = spoolRefusal ? `, and ${spoolRefusal}` : "";
+      this.#problems.link = `the store of ${this.#options.store.name} is too slow for the writes${noRoom}`;
+      return error ? error + noRoom : this.#problems.link;
     } catch (error) {
       if (!(error instanceof LinkError)) {
         this.#mustSkip = true;

@@ -24,6 +24,8 @@ export function removeSpool(folder: string): void {
 export class Spool {
   /** the size of its files */
   bytes = 0;
+  /** why its last write has failed */
+  refusal: string | undefined;
   readonly #folder: string;
   readonly #limits: SpoolLimits;
   #written = 0;
@@ -37,16 +39,18 @@ export class Spool {
   async write(frames: readonly Buffer[]): Promise<Spooled | undefined> {
     const lengths = frames.map(({ length }) => length);
     const bytes = lengths.reduce((sum, length) => sum + length, 0);
-    if (this.bytes + bytes > this.#limits.spoolBytes) return undefined;
     const spooled = { path: join(this.#folder, String(this.#written++)), lengths, bytes };
     this.bytes += bytes;
     try {
+      if (this.bytes > this.#limits.spoolBytes) throw new Error("the archiver's share of the disk is full");
       await mkdir(this.#folder, { recursive: true, mode: 0o700 });
       const { bavail, blocks, bsize } = await statfs(this.#folder);
-      if (bavail * bsize - bytes < blocks * bsize * this.#limits.freeDiskShare) throw new Error("the disk is nearly full");
+      if (bavail * bsize - bytes < blocks * bsize * this.#limits.freeDiskShare) throw new Error("the node's disk is nearly full");
       await writeFile(spooled.path, frames, { mode: 0o600 });
       return spooled;
-    } catch {
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      this.refusal = code === undefined ? message : `the node's disk cannot be written (${code})`;
       await this.remove(spooled);
       return undefined;
     }

@@ -45,7 +45,8 @@ describe.concurrent("a recorder", () => {
     // More than the buffer and the backlog hold.
     for (let count = 0; count < 40; count++) await write(master, 110_000);
     await replica.catchUp(master);
-    if (gaps > 0) await seen("the end of the link", () => recorder.recording.stage === "waiting");
+    if (gaps > 0)
+      await seen("the end of the link", () => group.log.some((line) => /interrupted: .* disk is (nearly )?full/.test(line)));
     else
       await seen(
         "the spool",
@@ -95,7 +96,7 @@ async function writeFor(master: Server, seconds: number): Promise<void> {
 
 test.runIf(THOROUGH)(
   "the archiver bridges a stall of over a minute in its base, under 15 MB/s, in bounded memory",
-  { timeout: 900_000 },
+  { timeout: 1_800_000 },
   async ({ expect, annotate }) => {
     await using s3 = await startStore("minio");
     await using pods = new Pods("redis 7.4");

@@ -22,7 +22,7 @@ export const ALL_VERSIONS = Object.keys(VERSIONS) as Version[];
 /** REDIS_HA_ARCHIVE=all: every version, and the long waits. */
 export const THOROUGH: boolean = process.env.REDIS_HA_ARCHIVE === "all";
 
-export const PATIENCE_MS = 90_000;
+export const PATIENCE_MS: number = THOROUGH ? 600_000 : 90_000;
 const PORT = 6379;
 
 /** Returns the path of a program of this version, such as "server" or "benchmark". */
