@@ -6,29 +6,21 @@
  * 3. Copy the workload's settings into its pod template (copied-settings.ts).
  * 4. Compare old and new, and name the transition (transition.ts).
  * 5. Choose the number of pods and the strategy (roll-out.ts).
- * 6. Refuse what would lose data (own-failover.ts, running.ts, leaving.ts), or write the patch (workload-patch.ts).
+ * 6. Refuse what would lose data (own-failover.ts, and the table in checks.ts), or write the patch (workload-patch.ts).
  *
  * It also checks the pods that the workload would create, so that kubectl shows their errors at once.
  */
-import { LABEL } from "../../model/names.ts";
 import { type InjectContext, type InjectResult, injectPod, skip } from "../pod/pod.ts";
-import { serverIn } from "../pod/template-reader.ts";
 import { type Adoption, NO_ADOPTION, planAdoption } from "./adoption.ts";
 import { recordText } from "./adoption-record.ts";
-import { sharedFolderRefusal } from "./adoption-refusal.ts";
 import { howToFollow, whatWillHappen } from "./adoption-summary.ts";
-import { checkClaimPerPod } from "./claim-per-pod.ts";
+import { type Findings, NO_FINDINGS, type PlannedChange, runChecks } from "./checks.ts";
 import { copySettings, removalWarnings } from "./copied-settings.ts";
-import { checkImages } from "./image-change.ts";
-import { checkLeaving, leavingWarnings } from "./leaving.ts";
 import { ownFailoverRefusal } from "./own-failover.ts";
-import { checkRelease } from "./release-tag.ts";
 import { planRollOut, type RollOutPlan } from "./roll-out.ts";
-import { checkRunning } from "./running.ts";
 import { describeChange, runsPlain, type WorkloadChange } from "./transition.ts";
 import { rollOutPatch, workloadPatch } from "./workload-patch.ts";
 import { readStoredWorkload, readWorkload, type WorkloadFacts } from "./workload-reader.ts";
-import { changeWarnings, standingWarnings } from "./workload-warnings.ts";
 
 export interface WorkloadContext extends InjectContext {
   /** the object before an UPDATE */
@@ -54,18 +46,11 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const refusal = ownFailoverRefusal(change);
   if (refusal !== undefined) return { operations: [], warnings: [], errors: [refusal], auditAnnotations };
 
-  const errors = [
-    ...checkSelector(workload),
-    ...pod.errors,
-    ...releaseErrors(change, context),
-    // The refusal of an adoption covers a shared folder too, and has the commands.
-    ...(adoption.errors.length > 0 ? adoption.errors : volumeErrors(change, plan, context)),
-    ...settings.errors,
-    ...checkRunning(change),
-    ...checkLeaving(change, plan),
-  ];
-  const standing = [...settings.warnings, ...pod.warnings, ...standingWarnings(change, plan.target)];
-  const stored = errors.length + standing.length > 0 ? checkStored(old, context) : NOTHING_STORED;
+  const planned: PlannedChange = { change, adoption, plan, settings, pod, context };
+  const ofObject = runChecks(planned, ({ about }) => about === "object");
+  const ofChange = runChecks(planned, ({ about }) => about === "change");
+  const errors = [...ofObject.errors, ...ofChange.errors];
+  const stored = ofObject.errors.length + ofObject.warnings.length > 0 ? checkStored(old, context) : NO_FINDINGS;
   // Errors that the object already had do not prevent an update, such as scaling. Kubernetes' own validation does the same.
   // A refusal changes nothing, so it has only the warnings that may explain it, such as a mistyped annotation.
   if (errors.some((error) => !stored.errors.includes(error)))
@@ -74,12 +59,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   const isAdoption = change.transition === "adopt" && adoption.pods !== undefined;
   const warnings = [
     ...(isAdoption ? [whatWillHappen(change, adoption, plan)] : plan.corrections),
-    ...adoption.warnings,
-    ...plan.warnings,
-    ...changeWarnings(change, plan.target),
-    ...leavingWarnings(change),
-    ...checkImages(old?.template, change.template),
-    ...standing.filter((warning) => !stored.warnings.includes(warning)),
+    ...ofChange.warnings,
+    ...ofObject.warnings.filter((warning) => !stored.warnings.includes(warning)),
     ...(errors.length > 0 ? [HAS_OLD_ERRORS] : []),
     ...(isAdoption ? [howToFollow(change, adoption, plan, context.namespace)] : []),
   ];
@@ -95,9 +76,9 @@ function admitWithoutAnnotations(old: WorkloadFacts | undefined, workload: Workl
   if (old === undefined || !old.template.optsIn) return skip("not-annotated");
   const change = describeChange(old, workload, workload.template, context.pool);
   const plan = planRollOut(change, NO_ADOPTION);
-  const errors = [...checkRunning(change), ...checkLeaving(change, plan)];
+  const planned: PlannedChange = { change, adoption: NO_ADOPTION, plan, settings: NO_FINDINGS, pod: NO_FINDINGS, context };
+  const { errors, warnings } = runChecks(planned, ({ withoutAnnotations }) => withoutAnnotations === true);
   if (errors.length > 0) return { ...skip("not-annotated"), errors };
-  const warnings = leavingWarnings(change);
   if (plan.strategy === undefined) return { ...skip("not-annotated"), warnings };
   return {
     operations: rollOutPatch(workload, plan),
@@ -107,46 +88,19 @@ function admitWithoutAnnotations(old: WorkloadFacts | undefined, workload: Workl
   };
 }
 
-/** An adoption also needs a supported version in the plain pod, which takes part in the hand-over. */
-function releaseErrors(
-  { transition, old, workload, template, settings, isInGroup }: WorkloadChange,
-  context: InjectContext,
-): string[] {
-  const isCopied = transition === "adopt" && (settings.adoption ?? "copy") === "copy";
-  const running = isCopied && old !== undefined ? serverIn(old.template, settings) : undefined;
-  const ofRunning = running === undefined ? [] : checkRelease(running, workload, context.namespace, true);
-  const server = isInGroup ? serverIn(template) : undefined;
-  if (ofRunning.length > 0 || server === undefined) return ofRunning;
-  return checkRelease(server, workload, context.namespace, transition === "adopt");
-}
-
-/** Refuses several pods on one claim, unless each gets its own instead. */
-function volumeErrors(change: WorkloadChange, plan: RollOutPlan, { namespace }: InjectContext): readonly string[] {
-  const ofAnnotation = checkClaimPerPod(change);
-  if (ofAnnotation.length > 0) return ofAnnotation;
-  const { storage, pool, hasOrdinalClaims } = change;
-  const namesClaim = storage.shared.some(({ source }) => source === "persistentVolumeClaim");
-  const sharesClaim = namesClaim && pool === undefined && !hasOrdinalClaims;
-  return sharesClaim && plan.target > 1 ? [sharedFolderRefusal(change, namespace)] : plan.errors;
-}
-
-type Findings = Pick<InjectResult, "errors" | "warnings">;
-const NOTHING_STORED: Findings = { errors: [], warnings: [] };
-
 /**
  * What the stored workload would be told if it were created now. Its user has seen those warnings, so they do not return at
  * each apply. A plain Redis has been told nothing.
  */
 function checkStored(old: WorkloadFacts | undefined, context: InjectContext): Findings {
-  if (old === undefined || runsPlain(old)) return NOTHING_STORED;
+  if (old === undefined || runsPlain(old)) return NO_FINDINGS;
   const settings = copySettings(undefined, old, old.record.settings);
   const change = describeChange(undefined, old, settings.template, context.pool);
   const plan = planRollOut(change, NO_ADOPTION);
   const pod = injectPod(change.template.json, context);
-  return {
-    errors: [...checkSelector(old), ...pod.errors, ...releaseErrors(change, context), ...volumeErrors(change, plan, context)],
-    warnings: old.template.isInGroup ? [...settings.warnings, ...pod.warnings, ...standingWarnings(change, plan.target)] : [],
-  };
+  const planned: PlannedChange = { change, adoption: NO_ADOPTION, plan, settings, pod, context };
+  const { errors, warnings } = runChecks(planned, ({ about }) => about === "object");
+  return { errors, warnings: old.template.isInGroup ? warnings : [] };
 }
 
 /**
@@ -157,17 +111,4 @@ function nextRecord({ old, changesTemplate }: WorkloadChange, adoption: Adoption
   const text = recordText(adoption, growth);
   const saysTheSame = old !== undefined && text === recordText(old.record);
   return saysTheSame && !changesTemplate ? old.recordText : text;
-}
-
-/**
- * Refuses a selector that uses the instance label or the role label, because redis-ha changes these labels on pods. The
- * pods would stop matching the selector, and the controller would create new pods for ever.
- */
-function checkSelector({ selectorKeys }: WorkloadFacts): string[] {
-  return [LABEL.role, LABEL.instance]
-    .filter((key) => selectorKeys.includes(key))
-    .map(
-      (key) =>
-        `spec.selector: ${key} is not allowed here, because redis-ha changes this label on running pods; use a label of your own`,
-    );
 }

@@ -1,0 +1,114 @@
+/** The table of all that the webhook refuses in a workload, or warns of. `kubectl` prints the messages in its order. Pure. */
+import { LABEL } from "../../model/names.ts";
+import type { InjectContext, InjectResult } from "../pod/pod.ts";
+import { serverIn } from "../pod/template-reader.ts";
+import type { Adoption } from "./adoption.ts";
+import { sharedFolderRefusal } from "./adoption-refusal.ts";
+import { checkClaimPerPod } from "./claim-per-pod.ts";
+import type { CopiedSettings } from "./copied-settings.ts";
+import { checkImages } from "./image-change.ts";
+import { checkLeaving, leavingWarnings } from "./leaving.ts";
+import { checkRelease } from "./release-tag.ts";
+import type { RollOutPlan } from "./roll-out.ts";
+import { checkRunning } from "./running.ts";
+import type { Transition, WorkloadChange } from "./transition.ts";
+import type { WorkloadFacts } from "./workload-reader.ts";
+import { changeWarnings, standingWarnings } from "./workload-warnings.ts";
+
+export type Findings = Pick<InjectResult, "errors" | "warnings">;
+export const NO_FINDINGS: Findings = { errors: [], warnings: [] };
+
+/** A change, and what the webhook has planned for it. */
+export interface PlannedChange {
+  readonly change: WorkloadChange;
+  readonly adoption: Adoption;
+  readonly plan: RollOutPlan;
+  readonly settings: Pick<CopiedSettings, "errors" | "warnings">;
+  /** what a pod of the new template would be told */
+  readonly pod: Findings;
+  readonly context: InjectContext;
+}
+
+interface WorkloadCheck {
+  readonly on: readonly Transition[];
+  /**
+   * - "object": the result follows from the new workload alone. If the stored one has the same result, an error does not
+   *   prevent the update, and a warning is not repeated.
+   * - "change": the result is about this request, and always counts.
+   */
+  readonly about: "object" | "change";
+  /** it also applies if the request removes all annotations of redis-ha, as `rollout undo` or `kubectl replace` can */
+  readonly withoutAnnotations?: true;
+  readonly errors?: (planned: PlannedChange) => readonly string[];
+  readonly warnings?: (planned: PlannedChange) => readonly string[];
+}
+
+const UPDATES: readonly Transition[] = ["adopt", "continue", "update", "leave"];
+const ALL: readonly Transition[] = ["create", ...UPDATES];
+
+const CHECKS: readonly WorkloadCheck[] = [
+  { on: ALL, about: "object", errors: ({ change }) => checkSelector(change.workload) },
+  { on: ALL, about: "object", errors: ({ pod }) => pod.errors },
+  { on: ALL, about: "object", errors: ({ change, context }) => releaseErrors(change, context) },
+  { on: ALL, about: "object", errors: volumeErrors },
+  { on: UPDATES, about: "change", errors: ({ adoption }) => adoption.errors },
+  { on: UPDATES, about: "change", errors: ({ settings }) => settings.errors },
+  { on: UPDATES, about: "change", withoutAnnotations: true, errors: ({ change }) => checkRunning(change) },
+  { on: ["leave"], about: "change", withoutAnnotations: true, errors: ({ change, plan }) => checkLeaving(change, plan) },
+
+  { on: UPDATES, about: "change", warnings: ({ adoption }) => adoption.warnings },
+  { on: ALL, about: "change", warnings: ({ plan }) => plan.warnings },
+  { on: ALL, about: "change", warnings: ({ change, plan }) => changeWarnings(change, plan.target) },
+  { on: ["leave"], about: "change", withoutAnnotations: true, warnings: ({ change }) => leavingWarnings(change) },
+  { on: UPDATES, about: "change", warnings: ({ change }) => checkImages(change.old?.template, change.template) },
+  { on: ALL, about: "object", warnings: ({ settings }) => settings.warnings },
+  { on: ALL, about: "object", warnings: ({ pod }) => pod.warnings },
+  { on: ALL, about: "object", warnings: ({ change, plan }) => standingWarnings(change, plan.target) },
+];
+
+/** Runs the checks that apply to the transition, and that `isWanted` selects. */
+export function runChecks(planned: PlannedChange, isWanted: (check: WorkloadCheck) => boolean): Findings {
+  const checks = CHECKS.filter((check) => check.on.includes(planned.change.transition) && isWanted(check));
+  return {
+    errors: checks.flatMap(({ errors }) => errors?.(planned) ?? []),
+    warnings: checks.flatMap(({ warnings }) => warnings?.(planned) ?? []),
+  };
+}
+
+/** An adoption also needs a supported version in the plain pod, which takes part in the hand-over. */
+function releaseErrors(
+  { transition, old, workload, template, settings, isInGroup }: WorkloadChange,
+  context: InjectContext,
+): string[] {
+  const isCopied = transition === "adopt" && (settings.adoption ?? "copy") === "copy";
+  const running = isCopied && old !== undefined ? serverIn(old.template, settings) : undefined;
+  const ofRunning = running === undefined ? [] : checkRelease(running, workload, context.namespace, true);
+  const server = isInGroup ? serverIn(template) : undefined;
+  if (ofRunning.length > 0 || server === undefined) return ofRunning;
+  return checkRelease(server, workload, context.namespace, transition === "adopt");
+}
+
+/** Refuses several pods on one claim, unless each gets its own instead. */
+function volumeErrors({ change, adoption, plan, context: { namespace } }: PlannedChange): readonly string[] {
+  // The refusal of an adoption covers a shared folder too, and has the commands.
+  if (adoption.errors.length > 0) return [];
+  const ofAnnotation = checkClaimPerPod(change);
+  if (ofAnnotation.length > 0) return ofAnnotation;
+  const { storage, pool, hasOrdinalClaims } = change;
+  const namesClaim = storage.shared.some(({ source }) => source === "persistentVolumeClaim");
+  const sharesClaim = namesClaim && pool === undefined && !hasOrdinalClaims;
+  return sharesClaim && plan.target > 1 ? [sharedFolderRefusal(change, namespace)] : plan.errors;
+}
+
+/**
+ * Refuses a selector that uses the instance label or the role label, because redis-ha changes these labels on pods. The
+ * pods would stop matching the selector, and the controller would create new pods for ever.
+ */
+function checkSelector({ selectorKeys }: WorkloadFacts): string[] {
+  return [LABEL.role, LABEL.instance]
+    .filter((key) => selectorKeys.includes(key))
+    .map(
+      (key) =>
+        `spec.selector: ${key} is not allowed here, because redis-ha changes this label on running pods; use a label of your own`,
+    );
+}
