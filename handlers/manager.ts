@@ -27,6 +27,7 @@ import { Schedule } from "./limits/schedule.ts";
 import { untilNoCompetingPods } from "./other-handlers.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { Pools } from "./pool/pools.ts";
+import type { ResolvesTo } from "./service/cluster-dns.ts";
 import { type EndpointsView, usedOfSlice } from "./service/endpoints-view.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { DeletedGroups } from "./watch/deleted-groups.ts";
@@ -68,6 +69,8 @@ export interface HandlersOptions {
   readonly growDeployments?: boolean;
   /** find out who has scaled a group down, and who replicates from it (policies/other-controllers.ts) */
   readonly checkOtherControllers?: boolean;
+  /** absent: DNS is not asked, so headless Services go on selecting the master's pod */
+  readonly resolvesTo?: ResolvesTo;
   readonly onReady?: () => void;
 }
 
@@ -261,6 +264,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         failedCreate,
         pools,
         checkOtherControllers: options.checkOtherControllers,
+        resolvesTo: options.resolvesTo,
         ...shared,
         handlersNamespace: options.namespace,
         handlersFor,
@@ -306,16 +310,16 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     options.growDeployments === true
       ? watchGrowth({ kube, reporter, log, leading, workloads, pods: () => pods.items().values() })
       : undefined;
+  const isComplete = ({ metadata }: Service | EndpointSlice): boolean =>
+    memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]);
   const abandoned = watchAbandoned({
     kube,
     reporter,
     log,
     leading,
-    services: () =>
-      [...services.items().values()].filter(({ metadata }) =>
-        memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]),
-      ),
+    services: () => [...services.items().values()].filter(isComplete),
     pods: () => pods.items().values(),
+    slices: () => [...slices.items().values()].filter(isComplete),
     budgetsOf: (namespace) => namespaceBudgets.forGroupIn(namespace),
   });
   metrics.handlersRunning.set(1);

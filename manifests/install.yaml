@@ -184,6 +184,13 @@ rules:
       - create
       - patch
   - apiGroups:
+      - discovery.k8s.io
+    resources:
+      - endpointslices
+    verbs:
+      - create
+      - patch
+  - apiGroups:
       - ""
     resources:
       - secrets
@@ -1087,7 +1094,7 @@ spec:
     - name: workload
       expression: request.kind.kind.lowerAscii() + ' ' + object.metadata.name
   validations:
-    - expression: variables.running <= 1 && (variables.before == 0 || (variables.before == 1 && variables.after <= 1))
+    - expression: variables.running <= 1 && variables.before <= 1 && variables.after <= 1
       reason: Forbidden
       message: This change takes more than one Redis pod out of its group at once. Scale the workload to 1 replica first, then make this change again.
       messageExpression: '''this change takes the pods of '' + variables.workload + '' out of the Redis group "'' + variables.group + ''" while more than one pod runs or is wanted. '' + ''Each pod would become an independent master, and data would be lost. '' + ''To stay in the group, keep the annotation redis-ha.io/cluster='' + variables.group + '' in the pod template. '' + ''To go back to one plain Redis with its data: '' + ''(1) kubectl -n '' + request.namespace + '' scale '' + variables.workload + '' --replicas=1 '' + ''(2) wait until kubectl -n '' + request.namespace + '' get pods shows only one pod of the group '' + ''(3) make this change again, with 1 replica. '' + ''redis-ha copies the data in step 3, so redis-ha must run: kubectl get pods -A -l app.kubernetes.io/name=redis-ha. '' + ''If redis-ha was removed from this cluster, delete the ValidatingAdmissionPolicyBinding that is named above.'''
@@ -1252,6 +1259,15 @@ spec:
           - CREATE
           - UPDATE
       - apiGroups:
+          - discovery.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - endpointslices
+        operations:
+          - CREATE
+          - UPDATE
+      - apiGroups:
           - apps
         apiVersions:
           - v1
@@ -1342,7 +1358,7 @@ spec:
     - name: ownLabels
       expression: "request.resource.resource == 'pods' ? ['redis-ha.io/role'] : oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ? ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] : request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []"
     - name: ownAnnotations
-      expression: "request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'redis-ha.io/claim-granted', 'controller.kubernetes.io/pod-deletion-cost'] : request.resource.resource == 'persistentvolumeclaims' ? ['redis-ha.io/pool'] : request.resource.resource == 'services' ? ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master', 'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried', 'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []"
+      expression: "request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'redis-ha.io/claim-granted', 'controller.kubernetes.io/pod-deletion-cost'] : request.resource.resource == 'persistentvolumeclaims' ? ['redis-ha.io/pool'] : request.resource.resource == 'services' ? ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master', 'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried', 'redis-ha.io/pod-hostname', 'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []"
     - name: foreignKeys
       expression: (variables.changedLabels.filter(key, !(key in variables.ownLabels)) + variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) && !(key == 'service.beta.kubernetes.io/load-balancer-source-ranges' && request.resource.resource == 'services' && dyn(object).spec.type == 'ClusterIP' && !(key in variables.annotations)) && !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}'))) .filter(key, !(key in variables.allowedKeys))
     - name: selector
@@ -1483,6 +1499,71 @@ spec:
       matchExpressions:
         - key: redis-ha.io/instance
           operator: DoesNotExist
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-aliases
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: Service
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - discovery.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - endpointslices
+        operations:
+          - CREATE
+          - UPDATE
+  matchConditions:
+    - name: is-the-account-of-the-handlers
+      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
+  variables:
+    - name: service
+      expression: object.metadata.labels['kubernetes.io/service-name']
+    - name: isEmpty
+      expression: "!has(object.endpoints) || dyn(object.endpoints) == null || object.endpoints.size() == 0"
+    - name: isOfGroup
+      expression: params.metadata.?labels[?'redis-ha.io/cluster'] == optional.of(object.metadata.labels['redis-ha.io/cluster'])
+    - name: allowedKeys
+      expression: dyn(namespaceObject).metadata.?annotations[?'redis-ha.io/allowed-keys'].orValue('').split(',').map(key, key.trim())
+  validations:
+    - expression: "object.metadata.name == variables.service + '-redis-ha' && 'service.kubernetes.io/headless' in object.metadata.labels && (oldObject == null ? object : oldObject).metadata.labels['endpointslice.kubernetes.io/managed-by'] == 'redis-ha' && !has(object.metadata.finalizers) && object.metadata.ownerReferences.size() == 1 && object.metadata.ownerReferences[0].apiVersion == 'v1' && object.metadata.ownerReferences[0].kind == 'Service'"
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own EndpointSlices, which a Service owns.
+    - expression: object.metadata.labels.size() + object.metadata.?annotations.orValue({}).size() <= 100 && object.metadata.?annotations.orValue({}).all(key, key in variables.allowedKeys) && object.metadata.labels.all(key, key in variables.allowedKeys || key in ['kubernetes.io/service-name', 'redis-ha.io/cluster', 'endpointslice.kubernetes.io/managed-by', 'service.kubernetes.io/headless'])
+      reason: Forbidden
+      message: The handlers of redis-ha cannot write the labels or annotations of other programs. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.
+    - expression: variables.isEmpty || params.metadata.name != variables.service || variables.isOfGroup && params.spec.?clusterIP.orValue('') == 'None'
+      reason: Forbidden
+      message: The handlers of redis-ha can give an address only to a headless Service of a group.
+    - expression: variables.isEmpty || params.metadata.name != object.metadata.ownerReferences[0].name || variables.isOfGroup && object.endpoints[0].addresses[0] == params.spec.?clusterIP.orValue('')
+      reason: Forbidden
+      message: An EndpointSlice of redis-ha can have only the cluster IP of a Service of the same group.
+    - expression: variables.isEmpty || object.addressType != 'FQDN' && object.endpoints.size() == 1 && object.endpoints[0].addresses.size() == 1 && object.endpoints[0].addresses[0].matches('^((10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|198[.]1[89]|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])|34[.]118[.]2(2[4-9]|3[0-9]))[.]|f[cd][0-9a-f]{2}:)')
+      reason: Forbidden
+      message: An EndpointSlice of redis-ha can have only one address, from a private range.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-aliases
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-aliases
+  validationActions:
+    - Deny
+  paramRef:
+    parameterNotFoundAction: Deny
+    selector: {}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -49,6 +49,8 @@ export interface Usage {
   readonly maxclients: number;
   /** the last snapshot failed, even if the server still takes writes */
   readonly saveFailed: boolean;
+  /** how many writes it has refused as a replica since its start; absent: none */
+  readonly readOnlyErrors?: number;
   /** how often the server has enforced each limit since its start */
   readonly enforced: Readonly<Record<"maxmemory" | "maxclients" | "outputBuffer" | "queryBuffer", number>>;
   /** how far a running snapshot (keys), download (bytes) and load (bytes) are */
@@ -120,6 +122,7 @@ export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
   REASON.MasterUnreachable,
   REASON.StartRefused,
   REASON.CannotSave,
+  REASON.WritesAtReplica,
   REASON.CopyFailed,
   REASON.CopyPostponed,
 ]);

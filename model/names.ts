@@ -110,9 +110,14 @@ export const MARK = {
   originalSelector: `${PREFIX}original-selector`,
   /** On a Service that was taken over: "true" if it is not the master Service, and only follows it. */
   follows: `${PREFIX}follows-master`,
+  /** On a headless Service that follows: the host name that the plain pod had in it, such as `cache-0`. */
+  podHostname: `${PREFIX}pod-hostname`,
   /** On a Service that was taken over: "true" if the original Service had publishNotReadyAddresses. */
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
+
+/** With this annotation, the owner of a Service says whether it is to follow the master, or to keep all pods. */
+export const LEADS_TO = { key: `${PREFIX}leads-to`, master: "master", allPods: "all-pods" } as const;
 
 /** The webhook writes this on a workload that ran a plain Redis (webhook/workload/adoption-record.ts). */
 export const ADOPTED = `${PREFIX}adopted`;

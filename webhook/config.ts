@@ -142,3 +142,6 @@ function user(text: string): number | "platform" {
     throw new Error(`${JSON.stringify(text)} is not allowed; use a user number above 0, or platform`);
   return Number(text);
 }
+
+/** Kubernetes recommends at most 120 characters for a warning, and may shorten one of more than 256. */
+export const WARNING_LENGTH = 256;

@@ -3,6 +3,7 @@
 import type { Static } from "typebox";
 import { Compile } from "typebox/schema";
 import { MAX_NAME_LENGTH } from "../model/names.ts";
+import { WARNING_LENGTH } from "./config.ts";
 import type { Operation } from "./pod/patch.ts";
 
 const text = { type: "string", maxLength: MAX_NAME_LENGTH } as const;
@@ -70,8 +71,6 @@ export function parseReview(body: unknown): ReviewRequest | { readonly problem: 
   return { problem: `not an AdmissionReview of admission.k8s.io/v1${where.slice(0, 200)}` };
 }
 
-/** Kubernetes recommends at most 120 characters for a warning, and may shorten one of more than 256. */
-const WARNING_LENGTH = 256;
 /** Kubernetes accepts 4096 characters of warnings in total. This many warnings of WARNING_LENGTH fit into that. */
 const MAX_WARNINGS = 30;
 

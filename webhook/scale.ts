@@ -11,6 +11,7 @@ import type { InjectResult } from "./pod/pod.ts";
 import type { InjectContext } from "./pod/view.ts";
 import type { ReviewRequest } from "./review.ts";
 import { sizeProblem } from "./size-limits.ts";
+import { oneNodeWarnings } from "./workload/one-node.ts";
 import { describeChange } from "./workload/transition.ts";
 import { injectWorkload } from "./workload/workload.ts";
 import { readWorkload, type WorkloadFacts } from "./workload/workload-reader.ts";
@@ -48,6 +49,7 @@ export function checkScale(request: ReviewRequest, stored: JsonObject | undefine
     ...shrinkWarnings(change, replicas, "scaling"),
     ...belowAnnotation(change.settings.replicas, replicas),
     ...newClaimWarnings(change, replicas),
+    ...(workload.replicas > 1 ? [] : oneNodeWarnings(change, replicas)),
   ];
   return { ...NOTHING, warnings, operations: disownReplicas(scale) };
 }

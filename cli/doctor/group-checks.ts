@@ -50,7 +50,8 @@ export const causes: Check = ({ groups }) =>
       .filter(({ reason }) => NAMES_A_CAUSE.has(reason))
       .map(({ reason, message }) => {
         const { cause, help = ADVICE.seeStatus(name) } = splitHelp(message);
-        return finding("warning", "group", `${name}: ${reason}: ${cause}`, help);
+        const check = reason === REASON.WritesAtReplica ? "services" : "group";
+        return finding("warning", check, `${name}: ${reason}: ${cause}`, help);
       });
   });
 

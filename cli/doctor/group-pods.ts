@@ -1,6 +1,5 @@
 /**
- * Sorts pods into their groups, and skips pods that have ended or are being deleted. Also builds the kubectl commands
- * that change the workload of a pod. Pure.
+ * Sorts pods into their groups, and skips pods that have ended or are being deleted. Pure.
  */
 
 import { podFact } from "../../handlers/watch/pod-fact.ts";
@@ -10,8 +9,6 @@ import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
 import type { PrintedPod } from "../status/printed.ts";
 import type { Facts, Finding } from "./findings.ts";
 import { advisedWorkload } from "./workloads.ts";
@@ -65,27 +62,6 @@ export const ofNewestPods = (facts: Facts, check: (newest: NewestPod) => Finding
     const server = newest.pod.spec?.containers.find(({ name }) => name === newest.fact.settings.container);
     return check({ group, ...newest, server, workload: advisedWorkload(facts, newest.pod) });
   });
-
-/**
- * The pod's workload as arguments for kubectl, such as `deployment cache`. A Deployment's name is derived from the name
- * of its ReplicaSet. Returns the placeholder `deployment NAME` if the owner is neither a Deployment nor a StatefulSet.
- */
-export function workloadOf(pod: Pod | undefined): string {
-  const { kind = "deployment", name = "NAME" } = workloadOfPod(pod) ?? {};
-  return shell`${kind} ${name}`;
-}
-
-/** Returns the start of a kubectl command for the pod's namespace, such as `kubectl -n shop`. */
-export const kubectlFor = (pod: Pod | undefined): string => shell`kubectl -n ${pod?.metadata?.namespace ?? "NAMESPACE"}`;
-
-/**
- * Returns a `kubectl patch` command that sets an annotation in the pod template. `kubectl annotate` is not enough: a
- * value in the template overrides the workload's annotation (webhook/workload/copied-settings.ts).
- */
-export function annotate(pod: Pod | undefined, key: string, value: string): string {
-  const patch = { spec: { template: { metadata: { annotations: { [key]: value } } } } };
-  return `${kubectlFor(pod)} patch ${workloadOf(pod)} ${shell`-p ${JSON.stringify(patch)}`}`;
-}
 
 /** The namespaces that have a group, each once. */
 export const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];

@@ -11,7 +11,9 @@ import { optsIn } from "../../webhook/pod/opt-in.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
 import { withAssumedPool } from "../../webhook/pod/pool.ts";
+import { readTemplate } from "../../webhook/pod/template-reader.ts";
 import { injectWorkload } from "../../webhook/workload/workload.ts";
+import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { documentsOf, type Item, itemsIn, type Source } from "./documents.ts";
 import { uninject } from "./uninject.ts";
 import { layoutOf, patchDocument } from "./yaml-patch.ts";
@@ -64,14 +66,22 @@ export function uninjectText(source: Source): Rewritten {
     if (operations.length + own.length === 0) return NOTHING;
     patchDocument(document, operations, [...path, ...shape.podPath]);
     patchDocument(document, own, path);
+    const { isInGroup, settings } = readTemplate(pod);
+    const { namesGroup, ownSettings, replicas } = readWorkload(object);
+    const runsRedis = (isInGroup || namesGroup) && ![settings.role, ownSettings[ANNOTATION.role]].includes("sentinel");
+    const shrinks = runsRedis && replicas > 1;
+    if (shrinks) document.setIn([...path, "spec", "replicas"], 1);
     return {
       changed: true,
       notes: [`${what}: the parts of redis-ha were removed`],
-      warnings: warnings.map(prefixedWith(what)),
+      warnings: [...warnings, ...(shrinks ? [ONE_REPLICA] : [])].map(prefixedWith(what)),
       errors: [],
     };
   });
 }
+
+const ONE_REPLICA =
+  "spec.replicas is 1 now, because more plain pods would be separate masters. Scale the running group to 1 before you apply this";
 
 interface Outcome {
   readonly changed: boolean;

@@ -9,6 +9,7 @@ import type { GroupView } from "../../handlers/group/loop.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
 import { withOwnBindings } from "../../handlers/owned/own-bindings.ts";
 import { readPool, withClasses } from "../../handlers/pool/claims.ts";
+import { resolvesInCluster } from "../../handlers/service/cluster-dns.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
 import { connectKube, type Kube } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
@@ -99,6 +100,7 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
       rebalance: flags.rebalance,
       growDeployments: true,
       checkOtherControllers: true,
+      resolvesTo: resolvesInCluster,
       kube: withOwnBindings(kube, namespace, handlersAccount(handlersFor)),
     });
   };

@@ -5,7 +5,7 @@
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod, Service } from "../../kube/types.ts";
-import { ANNOTATION, IN_SYNC_GATE, LABEL } from "../../model/names.ts";
+import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK } from "../../model/names.ts";
 import { kubeletStatus, remarksOf } from "../../model/pod-remarks.ts";
 import type { GroupName } from "../target.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
@@ -36,7 +36,12 @@ const inGroup =
  * identify it, because a user can supply a Service with any name.
  */
 export const masterServiceOf = ({ services }: Objects, group: GroupName): Service | undefined =>
-  services.filter(inGroup(group)).find(({ spec }) => spec?.selector?.[LABEL.instance] !== undefined);
+  services
+    .filter(inGroup(group))
+    .find(
+      ({ metadata, spec }) =>
+        spec?.selector?.[LABEL.instance] !== undefined && metadata?.annotations?.[MARK.follows] === undefined,
+    );
 
 /** @param problem why there is no status from the handlers, as a sentence */
 export function fromKubernetes(objects: Objects, group: GroupName, problem: string, now: number): PrintedGroup {

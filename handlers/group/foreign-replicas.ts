@@ -18,7 +18,7 @@ const STEADY_MS = 10_000;
 const MAX_LAG_S = 5;
 /** The least time between two searches. A hostile server can list new addresses in each answer. */
 const PAUSE_MS = 10_000;
-const MAX = { replicas: 3, pods: 10, name: 120 } as const;
+const MAX = { replicas: 3, pods: 10, clients: 64, name: 120 } as const;
 
 interface Seen {
   readonly since: number;
@@ -28,13 +28,26 @@ interface Seen {
 
 type Options = Pick<GroupOptions, "kube" | "group" | "log"> & { readonly source: Pick<GroupOptions["source"], "involved"> };
 
+/** Returns the reply of a pod's server to `CLIENT LIST TYPE replica`. */
+type ListReplicas = (podUid: string) => Promise<unknown>;
+
+interface ForeignLink {
+  /** the address that the replica announces, which can be any text */
+  readonly ip: string;
+  /** the name and the UID of the pod that it replicates from */
+  readonly source: string;
+  readonly uid: string;
+}
+
 export class ForeignReplicas {
+  readonly #listReplicas: ListReplicas | undefined;
   readonly #options: Options;
   readonly #task = new BackgroundTask();
   /** by IP address */
   #seen = new Map<string, Seen>();
 
-  constructor(options: Options) {
+  constructor(options: Options, listReplicas?: ListReplicas) {
+    this.#listReplicas = listReplicas;
     this.#options = options;
   }
 
@@ -44,8 +57,9 @@ export class ForeignReplicas {
     this.#seen = new Map(links.map(({ ip }) => [ip, this.#seen.get(ip) ?? { since: facts.at }]));
     const unknown = [...this.#seen].filter(([, { since, who }]) => who === undefined && facts.at - since >= STEADY_MS);
     if (unknown.length > 0 && this.#task.isDue(PAUSE_MS)) {
+      const own = ownAddresses(facts);
       const lookUp = async (): Promise<void> => {
-        for (const [ip, seen] of unknown) seen.who = await this.#whoHas(ip);
+        for (const [ip, seen] of unknown) seen.who = await this.#whoAnnounces(ip, links, own);
       };
       this.#task.start(lookUp, (err) => this.#options.log.debug({ err }, "the pod of a replica could not be looked up"));
     }
@@ -55,10 +69,24 @@ export class ForeignReplicas {
     });
   }
 
-  /** Searches only the group's namespace, so that a tenant learns no names of other namespaces. */
-  async #whoHas(ip: string): Promise<string | null> {
+  /** With `replica-announce-ip`, only the replica's connection shows where it runs. */
+  async #whoAnnounces(ip: string, links: readonly ForeignLink[], own: ReadonlySet<string | undefined>): Promise<string | null> {
+    const reply = await this.#listReplicas?.(links.find((link) => link.ip === ip)?.uid ?? "");
+    const peers = peersIn(reply).filter((peer) => !own.has(peer));
+    const unannounced = peers.includes(ip) ? [] : peers.filter((peer) => !links.some((link) => link.ip === peer));
+    const found = new Set<string | null | undefined>();
+    for (const peer of unannounced.slice(0, MAX.replicas)) found.add(await this.#whoHas(peer));
+    // Behind a service mesh or NAT, the connection comes from no pod.
+    found.delete(undefined);
+    if (found.size === 0 && !own.has(ip)) found.add(await this.#whoHas(ip));
+    if (found.has(undefined)) return `a server at ${quoted(ip, MAX.name)}`;
+    return [...found].filter((who) => who !== null).join(" or ") || null;
+  }
+
+  /** undefined: no pod has the address. Searches only the group's namespace, so that a tenant learns no names of other namespaces. */
+  async #whoHas(ip: string): Promise<string | null | undefined> {
     const { kube, group, source } = this.#options;
-    let who: string | null = `a server at ${quoted(ip, MAX.name)}`;
+    let who: string | null | undefined;
     // A replica may announce a host name, or any other text.
     if (!/^[0-9a-f.:]+$/i.test(ip)) return who;
     const own = source.involved().map(({ kind, name }) => `${kind} ${name}`);
@@ -75,16 +103,23 @@ export class ForeignReplicas {
   }
 }
 
-function foreignLinks(facts: GroupFacts): { readonly ip: string; readonly source: string }[] {
-  const isOwn = (ip: string): boolean =>
-    facts.members.some(({ pod }) => pod.ip === ip) ||
-    facts.lost?.some(({ pod }) => pod.ip === ip) === true ||
-    facts.outsiders.some(({ address }) => address.ip === ip);
-  return redisUp(facts).flatMap(({ member, redis }) =>
-    redis.replicas
-      .filter(({ ip, online, lagS }) => online && lagS <= MAX_LAG_S && !isOwn(ip))
-      .map(({ ip }) => ({ ip, source: member.pod.name })),
-  );
+const ownAddresses = ({ members, lost = [], outsiders }: GroupFacts): Set<string | undefined> =>
+  new Set([...[...members, ...lost].map(({ pod }) => pod.ip), ...outsiders.map(({ address }) => address.ip)]);
+
+function foreignLinks(facts: GroupFacts): ForeignLink[] {
+  const own = ownAddresses(facts);
+  return redisUp(facts).flatMap(({ member: { pod }, redis }) => {
+    const announced = redis.replicas.filter(({ online, lagS }) => online && lagS <= MAX_LAG_S).map(({ ip }) => ip);
+    // A stranger that announces the address of a member shows as a second replica with it.
+    const isForeign = (ip: string, index: number): boolean => !own.has(ip) || announced.indexOf(ip) < index || ip === pod.ip;
+    return announced.filter(isForeign).map((ip) => ({ ip, source: pod.name, uid: pod.uid }));
+  });
+}
+
+/** The addresses from which the clients in a reply to CLIENT LIST connect. */
+function peersIn(reply: unknown): string[] {
+  const lines = typeof reply === "string" ? reply.split("\n", MAX.clients) : [];
+  return lines.flatMap((line) => /^id=\d{1,20} addr=\[?([0-9a-f.:]{1,45})\]?:\d{1,5} /.exec(line)?.[1] ?? []);
 }
 
 function workloadOf(pod: Pod): string {

@@ -171,6 +171,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       return found === undefined ? [] : readTimelines(found);
     },
     service,
+    services: () => indexes.servicesOf(`${namespace}/${cluster}`),
+    slice: (name) => slices.items().get(`${namespace}/${name}`),
     rivals: (name) => rivalsOf(group, name, pods.items().values()),
     selectsPod: (selector) => own().some(({ metadata }) => selects({ matchLabels: selector }, metadata?.labels ?? {})),
     masterService: (name) => {
@@ -183,7 +185,8 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
         .filter(({ metadata }) => metadata?.name !== master())
         .filter(
           ({ metadata }) =>
-            metadata?.annotations?.[MARK.master] !== undefined || isSecondName(metadata?.name, settings(), facts()),
+            [MARK.master, MARK.follows].some((key) => metadata?.annotations?.[key] !== undefined) ||
+            isSecondName(metadata?.name, settings(), facts()),
         ),
     learnService: (answer) => services.learn(answer),
     askEndpoints: () => {

@@ -96,7 +96,10 @@ export class Group {
     this.#userKeeper = new UserKeeper(options, this.#notifier, () => this.wake());
     this.#podEvents = new PodEvents(options);
     this.#scales = new WorkloadScales(options);
-    this.#foreignReplicas = new ForeignReplicas(options);
+    this.#foreignReplicas = new ForeignReplicas(
+      options,
+      async (uid) => (await this.#links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
+    );
     this.#carryOut = new CarryOut({
       options,
       links: this.#links,

@@ -8,7 +8,7 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { messageOf } from "../act/context.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
-import { FurtherServices } from "../owned/further-services.ts";
+import { FurtherServices, masterServers } from "../owned/further-services.ts";
 import { trafficChanges } from "../owned/group-traffic.ts";
 import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
@@ -25,6 +25,7 @@ import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-
 import type { GroupNotifier } from "./notifier.ts";
 import { refuseRequests } from "./refused-requests.ts";
 import type { GroupOptions } from "./source.ts";
+import { WritesAtReplicas } from "./writes-at-replicas.ts";
 
 /** The name servers of a pod do not change while it runs. */
 const RESOLVERS: readonly string[] = getServers();
@@ -47,6 +48,7 @@ export class GroupObjects {
   readonly tls: GroupTls;
   readonly #services: GroupServices;
   readonly #furtherServices: FurtherServices;
+  readonly #writesAtReplicas: WritesAtReplicas;
   readonly #budgets: Reconciler;
   readonly #exposure: Reconciler;
   readonly #networkPolicy: Reconciler;
@@ -67,6 +69,7 @@ export class GroupObjects {
     this.tls = new GroupTls(options, notifier);
     this.#services = new GroupServices(options, notifier);
     this.#furtherServices = new FurtherServices(options, notifier);
+    this.#writesAtReplicas = new WritesAtReplicas(options, notifier);
     this.#budgets = new Reconciler(options, notifier);
     this.#exposure = new Reconciler(options, notifier);
     this.#traffic = new Reconciler(options, notifier);
@@ -101,6 +104,7 @@ export class GroupObjects {
     const { source } = this.#options;
     this.#secret.onEmpty();
     this.#system.onEmpty();
+    this.#writesAtReplicas.look(undefined);
     if (!source.leading()) return;
     this.#budgets.keep(budgetChanges(source.budgets(), source.settings(), this.#masterService));
     this.#keepTraffic([], source.settings(), []);
@@ -129,6 +133,7 @@ export class GroupObjects {
     const denied =
       before?.members.some(({ redis, sentinel }) => redis?.state === "denied" || sentinel?.state === "denied") === true;
     this.tls.look(pods, denied);
+    this.#writesAtReplicas.look(before);
     try {
       if (!(await this.#secret.ensure(pods, settings, denied)) || !(await this.#system.ensure(pods, denied))) {
         const { halted } = this;
@@ -140,7 +145,7 @@ export class GroupObjects {
       // over the master Service again after giving it back.
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
-        await this.#services.ensure(pods, settings);
+        await this.#services.ensure(pods, settings, masterServers(before));
         this.#furtherServices.look(before);
         this.#misplacedRequests.start(
           () => answerMisplacedRequests(this.#options, this.#notifier),

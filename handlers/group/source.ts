@@ -1,7 +1,7 @@
 /** The interfaces between a group's loop, the watches and the admin port. */
 
 import type { Kube } from "../../kube/client.ts";
-import type { ObjectRef, Service } from "../../kube/types.ts";
+import type { EndpointSlice, ObjectRef, Service } from "../../kube/types.ts";
 import type { FailedCreate } from "../../model/causes.ts";
 import type { ClaimFact, GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
@@ -21,6 +21,7 @@ import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Pools } from "../pool/pools.ts";
 import type { AddressState } from "../redis/address-owner.ts";
+import type { ResolvesTo } from "../service/cluster-dns.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Rival } from "../watch/rivals.ts";
@@ -34,9 +35,13 @@ export interface GroupSource {
   addressState(pod: PodFact): AddressState;
   /** a Service of the group; undefined: there is none with this name, or it is not the group's */
   service(name: string): Service | undefined;
+  /** all Services with the label of the group */
+  services?(): readonly Service[];
+  /** an EndpointSlice of the namespace that has the label of any group */
+  slice?(name: string): EndpointSlice | undefined;
   /** returns the result of `service(name)`, converted to a fact */
   masterService(name: string): ServiceFact | undefined;
-  /** the group's earlier master Services, left over from a change of the annotation `master-service` */
+  /** the group's earlier master Services, left over from a change of the annotation `master-service`, and those that follow */
   formerMasterServices(): Service[];
   /** other groups of the namespace that want the same name for their master Service */
   rivals(name: string): Rival[];
@@ -88,6 +93,8 @@ export interface GroupOptions {
   readonly handlersFor?: string | undefined;
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
+  /** absent: DNS is not asked */
+  readonly resolvesTo?: ResolvesTo | undefined;
   readonly pools?: Pools;
   /** whether to find out who has scaled the group down, and who replicates from it */
   readonly checkOtherControllers?: boolean | undefined;

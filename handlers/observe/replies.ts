@@ -17,6 +17,8 @@ const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_key
 
 /** The error counter that `usageOf` reads. */
 const OOM_ERRORS = "errorstat_OOM";
+const READONLY_ERRORS = "errorstat_READONLY";
+const USED_ERRORS: readonly string[] = [`${OOM_ERRORS}:`, `${READONLY_ERRORS}:`];
 
 const POLICY = /^[a-z-]{1,20}$/;
 
@@ -78,7 +80,7 @@ const kept = (value = ""): string => readable(value.slice(0, MAX.text));
 const keptId = (value = ""): string => readable(value.slice(0, MAX.id));
 
 /**
- * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…) but one, because scripts can create any
+ * Parses the `key:value` lines of INFO. Skips the error counters (errorstat_…) but two, because scripts can create any
  * number of them. Returns an empty map if there are more lines than a real Redis sends.
  * @param unused a regex with the sticky flag (y); lines that start with a match are skipped
  */
@@ -89,7 +91,7 @@ export function infoFields(reply: unknown, unused?: RegExp): Map<string, string>
   for (let start = 0, end = 0; start < info.length; start = end + 1) {
     end = info.indexOf("\n", start);
     if (end < 0) end = info.length;
-    if (info.startsWith("errorstat_", start) && !info.startsWith(`${OOM_ERRORS}:`, start)) continue;
+    if (info.startsWith("errorstat_", start) && !USED_ERRORS.some((name) => info.startsWith(name, start))) continue;
     lines += 1;
     if (lines > MAX.infoLines) return new Map();
     if (unused !== undefined) unused.lastIndex = start;
@@ -367,6 +369,7 @@ function usageOf(info: ReadonlyMap<string, string>, number: (text: string | unde
     blockedClients: of("blocked_clients"),
     maxclients: of("maxclients"),
     saveFailed: info.get("rdb_last_bgsave_status") === "err",
+    ...(info.has(READONLY_ERRORS) && { readOnlyErrors: number(info.get(READONLY_ERRORS)?.slice("count=".length)) }),
     enforced: {
       maxmemory: number(info.get(OOM_ERRORS)?.slice("count=".length)),
       maxclients: of("rejected_connections"),

@@ -1,7 +1,8 @@
 /**
  * Restores the selector of a master Service after a user removed `redis-ha.io/cluster` from the workload. Normally the
  * handlers do that before the last injected pod ends (a release). If that pod was killed or the handlers were down, the
- * Service selects no pod, although the workload's outsiders (pods without redis-ha) run.
+ * Service selects no pod, although the workload's outsiders (pods without redis-ha) run. If the workload has joined another
+ * group instead, that group gets the user's Services.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
@@ -9,16 +10,16 @@ import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
-import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import type { Deployment, EndpointSlice, ObjectRef, Pod, Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { readOnce } from "../../model/derived.ts";
-import type { Address } from "../../model/facts.ts";
-import { LABEL, PREFIX } from "../../model/names.ts";
+import type { Address, MasterRecord } from "../../model/facts.ts";
+import { ANNOTATION, LABEL, PREFIX } from "../../model/names.ts";
 import { originalOf as originalClaim } from "../../model/pool.ts";
-import { isClaim, REASON } from "../../model/reasons.ts";
+import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
-import { placeInStatefulSet } from "../../model/stateful-set.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalServiceOf } from "../act/give-back.ts";
@@ -26,10 +27,12 @@ import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { readPool, recordReturn } from "../pool/claims.ts";
 import { type AddressOwner, listedOwner } from "../redis/address-owner.ts";
 import { passwordsOn } from "../secrets/kept-passwords.ts";
+import { aliasedService, emptyAlias, needsAlias } from "../service/alias-slice.ts";
 import { masterRecord } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
 import { hasNoSandbox } from "../watch/address-state.ts";
 import { outsiderOf } from "../watch/workloads.ts";
+import { nextGroupOf } from "./next-group.ts";
 
 export interface AbandonedOptions {
   readonly kube: Kube;
@@ -39,6 +42,7 @@ export interface AbandonedOptions {
   /** the Services with the group label, and the injected pods, from the watches */
   readonly services: () => Iterable<Service>;
   readonly pods: () => Iterable<Pod>;
+  readonly slices?: () => Iterable<EndpointSlice>;
   readonly budgetsOf: (namespace: string) => Budgets;
   /** the pause between two checks; default 5 s */
   readonly everyMs?: number;
@@ -57,8 +61,19 @@ const MAX_OUTSIDERS = 50;
 const recordOf = readOnce(masterRecord);
 
 /** A StatefulSet has the same selector and template as a Deployment. */
-type Workload = Pick<Deployment, "metadata" | "spec">;
+type Workload = Pick<Deployment, "kind" | "metadata" | "spec"> & {
+  readonly spec?: { readonly ordinals?: { readonly start?: number } };
+};
 type Labels = Readonly<Record<string, string>>;
+
+/** What is known about the last master of a group without pods. */
+interface Former {
+  readonly record: MasterRecord;
+  readonly owner: { readonly kind: string; readonly name: string };
+  /** undefined: it was deleted */
+  readonly workload: Workload | undefined;
+  readonly isSuccessor: (pod: Pod) => boolean;
+}
 
 /** The fields of an outsider that `giveBack` needs. The full pod object is not kept in memory. */
 interface ListedOutsider {
@@ -94,7 +109,7 @@ function workloadOf(pod: string): { kind: string; name: string; path: typeof PAT
 }
 
 /** Returns the selector to restore; undefined: leave the Service unchanged. Pure. */
-export function selectorBack(service: Service, { metadata, spec }: Workload): Labels | undefined {
+export function selectorBack(service: Service, { kind, metadata, spec }: Workload): Labels | undefined {
   const keys = [metadata, spec?.template?.metadata].flatMap((one) => [
     ...Object.keys(one?.annotations ?? {}),
     ...Object.keys(one?.labels ?? {}),
@@ -102,7 +117,9 @@ export function selectorBack(service: Service, { metadata, spec }: Workload): La
   // Keep the selector and the master record while the Deployment has labels or annotations of redis-ha. The group may
   // come back and need them: the Deployment may be scaled to 0, or may be waiting for the webhook.
   if (keys.some((key) => key.startsWith(PREFIX))) return undefined;
-  const selector = originalServiceOf(service).selector ?? spec?.selector.matchLabels ?? {};
+  // A Service that redis-ha made must lead to one master, even if the plain StatefulSet is scaled up later.
+  const firstPod = kind === "StatefulSet" && { [POD_NAME_LABEL]: `${metadata?.name}-${spec?.ordinals?.start ?? 0}` };
+  const selector = originalServiceOf(service).selector ?? { ...spec?.selector.matchLabels, ...firstPod };
   // Never restore an empty selector: Kubernetes would stop managing the Service's endpoints.
   return Object.keys(selector).length === 0 ? undefined : selector;
 }
@@ -155,35 +172,104 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
         for (const service of services) await look(service, now);
       }),
     );
+    await emptyStaleAliases();
+  }
+
+  /** Ends the aliases of Services that no longer follow a master, for example because the user has created them anew. */
+  async function emptyStaleAliases(): Promise<void> {
+    const inUse = new Set(
+      [...options.services()].filter(needsAlias).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
+    );
+    const stale = [...(options.slices?.() ?? [])].flatMap((slice) => {
+      const [namespace = "", service] = [slice.metadata?.namespace, aliasedService(slice)];
+      return service === undefined || inUse.has(`${namespace}/${service}`) ? [] : [{ namespace, service }];
+    });
+    // One for each namespace in a round, so that a tenant with many delays no other.
+    for (const { namespace, service } of new Map(stale.map((one) => [one.namespace, one])).values())
+      await emptyAlias(kube, namespace, service).catch((err: unknown) =>
+        log.warn({ err, service }, "an alias could not be emptied"),
+      );
   }
 
   async function look(service: Service, now: number): Promise<void> {
     const since = abandonedSince.get(uidOf(service)) ?? now;
     abandonedSince.set(uidOf(service), since);
     if (now - since < (options.withoutPodsMs ?? WITHOUT_PODS_MS) || stopping.signal.aborted || !leading()) return;
-    await giveBack(service).catch((error: unknown) => {
+    await followWorkload(service).catch((error: unknown) => {
       if (!isConflict(error) && !isNotFound(error))
         log.warn({ err: error, service: service.metadata?.name }, "a Service without a group could not be given back");
     });
   }
 
-  async function giveBack(service: Service): Promise<void> {
-    const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
+  async function followWorkload(service: Service): Promise<void> {
+    const { namespace = "", labels = {} } = service.metadata ?? {};
     const record = recordOf(service);
     const owner = record && workloadOf(record.pod);
     if (record === undefined || owner === undefined) return;
-    const workload = await kube.get<Workload>(owner.path(namespace, owner.name));
-    const selector = selectorBack(service, workload);
-    if (selector === undefined) return;
+    const workload = await kube.get<Workload>(owner.path(namespace, owner.name)).catch((error: unknown) => {
+      if (!isNotFound(error)) throw error;
+      return undefined;
+    });
+    const template = workload?.spec?.template?.metadata;
+    if ((template?.annotations?.[ANNOTATION.cluster] ?? template?.labels?.[LABEL.cluster]) === labels[LABEL.cluster]) return;
+    // A deleted workload may come back and need its record. Only a pod that came after its last master can have replaced it.
+    const isSuccessor = ({ metadata }: Pod): boolean =>
+      workload !== undefined || new Date(metadata?.creationTimestamp ?? 0).getTime() > Date.parse(record.since);
+    if (!(await passOn(service, isSuccessor))) await giveBack(service, { record, owner, workload, isSuccessor });
+  }
+
+  /** Returns whether another group has got the Service. */
+  async function passOn(service: Service, isSuccessor: Former["isSuccessor"]): Promise<boolean> {
+    const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
+    const isNear = ({ metadata }: Pod | Service): boolean => metadata?.namespace === namespace;
+    const next = nextGroupOf(
+      service,
+      [...options.pods()].filter(isNear).filter(isSuccessor),
+      [...options.services()].filter(isNear),
+    );
+    if (next === undefined) return false;
+    await kube.mergePatch(PATH.services(namespace, name), next.patch);
+    options.reporter.report({
+      reason: REASON.ServiceTakenOver,
+      message: `the pods of Service ${name} have left the group ${labels[LABEL.cluster]}. It leads to the master of their group ${next.cluster} from now on`,
+      namespace,
+      cluster: next.cluster,
+      involved: [refOf("v1", "Service", service)],
+    });
+    return true;
+  }
+
+  /** Reports why a Service goes on leading nowhere. */
+  function withhold(service: Service, reason: Reason, message: string): void {
+    const { namespace = "", labels: { [LABEL.cluster]: cluster = "" } = {} } = service.metadata ?? {};
+    options.reporter.report({ reason, message, namespace, cluster, involved: [refOf("v1", "Service", service)] });
+    abandonedSince.delete(uidOf(service));
+  }
+
+  async function findOutsiders(namespace: string, selector: Labels, { isSuccessor }: Former): Promise<ListedOutsider[]> {
     const labelSelector = selectorText({ matchLabels: selector });
     const outsiders: ListedOutsider[] = [];
     const listedAt = steadyNow();
     const visit = (pod: Pod): void => {
-      if (isOutsider(pod)) outsiders.push(listedOutsider(pod, listedAt));
+      if (isOutsider(pod) && isSuccessor(pod)) outsiders.push(listedOutsider(pod, listedAt));
     };
     for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query: { labelSelector } }, visit))
       if (outsiders.length >= MAX_OUTSIDERS) break;
+    return outsiders;
+  }
+
+  async function giveBack(service: Service, former: Former): Promise<void> {
+    const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
+    const { record, owner, workload } = former;
+    const selector = selectorBack(service, workload ?? {});
+    if (selector === undefined) return;
+    const outsiders = await findOutsiders(namespace, selector, former);
     if (outsiders.length === 0) return;
+    if (outsiders.length > 1 && originalServiceOf(service).selector === undefined) {
+      const scale = shell`kubectl -n ${namespace} scale ${owner.kind.toLowerCase()} ${owner.name} --replicas=1`;
+      const message = `Service ${name} leads nowhere, because the pods of ${owner.kind} ${owner.name} are separate masters without redis-ha. To keep one of them: ${scale}`;
+      return withhold(service, REASON.ServiceUnusable, message);
+    }
     if (
       record.volume !== undefined &&
       owner.kind === "Deployment" &&
@@ -195,15 +281,16 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     // for example because the group has pods and a master again.
     const patch = givenBack(service, originalServiceOf(service), selector);
     await disownGivenBack(kube, await kube.mergePatch<Service>(PATH.services(namespace, name), patch));
+    if (needsAlias(service)) await emptyAlias(kube, namespace, name);
     const pods = listed(outsiders.map(({ name = "" }) => name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,
       message:
-        `the group ${labels[LABEL.cluster]} has no pods any more, and ${owner.kind} ${owner.name} runs without redis-ha. ` +
-        `Service ${name} now selects ${labelSelector} and leads to ${pods}. Data that only the last master ${record.pod} had in memory is lost.`,
+        `the group ${labels[LABEL.cluster]} has no pods any more, and ${owner.kind} ${owner.name} ${workload ? "runs without redis-ha" : "was replaced"}. ` +
+        `Service ${name} now selects ${selectorText({ matchLabels: selector })} and leads to ${pods}. Data that only the last master ${record.pod} had in memory is lost.`,
       namespace,
       ...(labels[LABEL.cluster] === undefined ? {} : { cluster: labels[LABEL.cluster] }),
-      involved: [refOf("v1", "Service", service), refOf("apps/v1", owner.kind, workload)],
+      involved: [refOf("v1", "Service", service), ...(workload ? [refOf("apps/v1", owner.kind, workload)] : [])],
     });
   }
 
@@ -220,14 +307,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
       `Deployment ${deployment} runs without redis-ha on the claim ${original}, but ${record.current[0]} has newer data, so the Service leads nowhere. ` +
       `To go on with the newer data: ${kubectl} ${shell`annotate deployment ${deployment} ${`${LABEL.cluster}=${cluster}`}`} ; ` +
       `to give it up: ${kubectl} delete pvc ${record.current.join(" ")}`;
-    options.reporter.report({
-      reason: REASON.ClaimUnavailable,
-      message,
-      namespace,
-      cluster,
-      involved: [refOf("v1", "Service", service)],
-    });
-    abandonedSince.delete(uidOf(service));
+    withhold(service, REASON.ClaimUnavailable, message);
     return false;
   }
 

@@ -8,11 +8,14 @@ import { selectorText } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, MARK, masterServiceName } from "../../model/names.ts";
+import { ANNOTATION, LABEL, LEADS_TO, MARK, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { leadsToPort, selectsWorkload } from "./master-service.ts";
+import { isHeadless } from "../service/alias-slice.ts";
+import { listsPort, selectsWorkload } from "./master-service.ts";
+import { hostnameIn, readPlainNames } from "./plain-names.ts";
+import { takeOver } from "./take-over.ts";
 
 /** How long the result of a search is used, while the group still has no master Service. */
 const SEARCH_AGAIN_MS = 10_000;
@@ -55,7 +58,7 @@ const wasGivenBack = ({ metadata, spec }: Service): boolean =>
 
 export const isForReading = ({ metadata }: Service): boolean => FOR_READING.test(metadata?.name ?? "");
 
-export const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === "None";
+export const keepsAllPods = ({ metadata }: Service): boolean => metadata?.annotations?.[LEADS_TO.key] === LEADS_TO.allPods;
 
 /** Returns the Services that send writing clients to the workload's Redis, the most likely one first. Pure. */
 export function rankServices(services: readonly Service[], cluster: string, pods: readonly PodFact[]): Service[] {
@@ -63,10 +66,8 @@ export function rankServices(services: readonly Service[], cluster: string, pods
     (isHeadless(service) ? 4 : 0) +
     (service.spec?.selector?.[POD_NAME_LABEL] === undefined ? 2 : 0) +
     (service.metadata?.name === cluster ? 0 : 1);
-  const hasRedisPort = ({ spec: { ports = [] } = {} }: Service): boolean =>
-    ports.length === 0 || leadsToPort({ spec: { ports } }, pods);
   return services
-    .filter((service) => hasRedisPort(service) && !isForReading(service))
+    .filter((service) => listsPort(service, pods) && !isForReading(service) && !keepsAllPods(service))
     .sort((a, b) => rank(a) - rank(b) || ((a.metadata?.name ?? "") < (b.metadata?.name ?? "") ? -1 : 1));
 }
 
@@ -101,7 +102,26 @@ export class ExistingService {
     const services = await listTrimmed(kube, PATH.services(group.namespace), { labelSelector: `!${LABEL.cluster}` }, isCandidate);
     if (services.some(({ metadata }) => metadata?.name === byDefault)) return undefined;
     const [best] = rankServices(services, group.cluster, pods);
-    return best === undefined || (await selectsOthers(this.#options, best, pods)) ? undefined : best.metadata?.name;
+    if (best === undefined || (await selectsOthers(this.#options, best, pods))) return undefined;
+    const name = best.metadata?.name ?? "";
+    return isHeadless(best) && (await this.#willFollow(name, pods)) ? undefined : name;
+  }
+
+  /**
+   * The headless Service of a single Redis follows the default master Service, whose cluster IP it needs. It is taken now,
+   * so that the adoption waits if its owner must consent first.
+   */
+  async #willFollow(name: string, pods: readonly PodFact[]): Promise<boolean> {
+    const { kube, group, source } = this.#options;
+    const names = await readPlainNames(
+      this.#options,
+      pods.find((pod) => wasAdopted([pod])),
+    );
+    if (!names.wasAlone) return false;
+    const request = { name, byAnnotation: true, pods, selectsGroup: source.selectsPod, former: undefined };
+    const result = await takeOver(kube, group, { ...request, follows: true, podHostname: hostnameIn(name, names) });
+    // After a conflict, further-services.ts takes it.
+    return result === "taken" || result === "retry";
   }
 }
 

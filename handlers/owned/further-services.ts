@@ -1,24 +1,30 @@
 /**
  * Takes over the further Services of an adopted workload, such as that of a second port for TLS. They select all pods, so
- * they would send writes to replicas. Afterwards they follow the master Service (service-repairs.ts).
+ * they would send writes to replicas. Afterwards they follow the master Service (service-repairs.ts). In any group, the
+ * annotation `leads-to` makes a Service follow, or gives it back.
  */
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { BackgroundTask } from "../../model/background-task.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, TLS_PORT } from "../../model/names.ts";
+import { ANNOTATION, LABEL, LEADS_TO, MARK, replicasServiceName, TLS_PORT } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
+import { giveFollowerBack } from "../act/give-back.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { isForReading, isHeadless, selectsOthers } from "./existing-service.ts";
-import { leadsToPort, selectsWorkload } from "./master-service.ts";
+import { isHeadless } from "../service/alias-slice.ts";
+import { isForReading, keepsAllPods, selectsOthers } from "./existing-service.ts";
+import { leadsToPort, listsPort, selectsWorkload } from "./master-service.ts";
+import { hostnameIn, type PlainNames, readPlainNames, UNKNOWN_NAMES } from "./plain-names.ts";
 import { type TakeOverResult, takeOver } from "./take-over.ts";
 
 /** Only so soon after the first master. A Service that appears later was made for the group as it is. */
 const ADOPTION_MS = 5 * 60_000;
 const RETRY_MS = 2000;
+/** The pause after a Service could not do what its annotation asks for. */
+const REFUSED_MS = 30_000;
 /** A tenant can create thousands of Services. */
 const MAX_SERVICES = 8;
 
@@ -26,28 +32,51 @@ const MAX_SERVICES = 8;
  * The pods of a group whose adoption has just got its master, once for each port of their server. Empty at other times.
  * Pure.
  */
-export function adoptedServers({ masterService, members, wallTime }: GroupFacts): PodFact[] {
+export function adoptedServers(facts: GroupFacts): PodFact[] {
+  const { masterService, wallTime } = facts;
   const { record, history = [] } = masterService ?? {};
   if (record === undefined || isClaim(record) || wallTime - Date.parse(record.since) > ADOPTION_MS) return [];
   if (record.reason !== REASON.Adopted && history.length > 0) return [];
-  const master = members.find(({ pod }) => pod.uid === record.uid);
-  if (master?.pod.settings.adoption === undefined || master.redis?.state !== "up") return [];
+  return masterServers(facts).filter(({ settings }) => settings.adoption !== undefined);
+}
+
+/** The pod of the recorded master, once for each port of its server. Empty if it does not answer. Pure. */
+export function masterServers(facts: GroupFacts | undefined): PodFact[] {
+  const { masterService, members = [] } = facts ?? {};
+  const record = masterService?.record;
+  const master = record === undefined || isClaim(record) ? undefined : members.find(({ pod }) => pod.uid === record.uid);
+  if (master?.redis?.state !== "up") return [];
   const { pod, redis } = master;
   const port = Number(redis.parameters[TLS_PORT] ?? 0);
   const portNames = (pod.otherPorts ?? []).flatMap((one) => (one.port === port ? [one.name] : []));
-  return port > 0 ? [pod, { ...pod, port, portNames }] : [pod];
+  return port > 0 && port !== pod.port ? [pod, { ...pod, port, portNames }] : [pod];
 }
 
-/** Whether clients may write through this Service. A headless one gives the pods their names, and must keep them all. Pure. */
-export function isForWriting(service: Service, servers: readonly PodFact[]): boolean {
-  if (isHeadless(service) || isForReading(service)) return false;
-  return servers.some((server) => leadsToPort(service, [server]));
+/** Whether clients may use this Service to reach replicas: by its name, or by the names that it gives the pods. */
+const maySuitReplicas = (service: Service): boolean => isHeadless(service) || isForReading(service);
+
+const asksForMaster = ({ metadata }: Service): boolean => metadata?.annotations?.[LEADS_TO.key] === LEADS_TO.master;
+
+/**
+ * Whether clients may write through this Service. Pure.
+ * @param wasAlone the plain Redis had no replicas, so each of its Services took writes
+ */
+export function isForWriting(service: Service, servers: readonly PodFact[], wasAlone = false): boolean {
+  if (keepsAllPods(service) || !listsPort(service, servers)) return false;
+  return wasAlone || asksForMaster(service) || !maySuitReplicas(service);
+}
+
+/** Whether a Service with the group's label does not do yet what its annotation `leads-to` asks for. */
+function hasOpenRequest(service: Service): boolean {
+  if (service.metadata?.annotations?.[MARK.follows] !== undefined) return keepsAllPods(service);
+  return asksForMaster(service) && service.spec?.selector?.[LABEL.cluster] === undefined;
 }
 
 export class FurtherServices {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   readonly #search = new BackgroundTask();
+  readonly #requests = new BackgroundTask();
   /** the time of the master record for which all Services are dealt with */
   #doneFor: string | undefined;
 
@@ -58,6 +87,7 @@ export class FurtherServices {
 
   /** Starts the search in the background if it is due. Call it only on the leader. */
   look(facts: GroupFacts | undefined): void {
+    if (facts !== undefined) this.#answerRequests(facts);
     const since = facts?.masterService?.record?.since;
     if (facts === undefined || since === this.#doneFor || !this.#search.isDue(RETRY_MS)) return;
     const servers = adoptedServers(facts);
@@ -70,17 +100,49 @@ export class FurtherServices {
     );
   }
 
+  #answerRequests(facts: GroupFacts): void {
+    const { kube, source } = this.#options;
+    if (!this.#requests.isDue(RETRY_MS)) return;
+    const isOpen = (service: Service): boolean =>
+      hasOpenRequest(service) && service.metadata?.name !== source.masterServiceName();
+    const open = (source.services?.() ?? []).filter(isOpen).slice(0, MAX_SERVICES);
+    const servers = open.length === 0 ? [] : masterServers(facts);
+    if (servers.length === 0) return;
+    const work = async (): Promise<void> => {
+      for (const service of open.filter(keepsAllPods)) {
+        await giveFollowerBack(kube, service);
+        this.#notifier.report(
+          REASON.ServiceGivenBack,
+          `Service ${service.metadata?.name} has its own selector again, as ${LEADS_TO.key} asks`,
+        );
+      }
+      await this.#takeEach(open.filter(asksForMaster), servers);
+    };
+    this.#requests.start(work, (error) =>
+      this.#notifier.logFailure(`the annotation ${LEADS_TO.key} of a Service could not be followed`, { err: messageOf(error) }),
+    );
+  }
+
   /** Returns false if a Service must be tried again. */
   async #takeAll(servers: readonly PodFact[]): Promise<boolean> {
     const { kube, group, source } = this.#options;
     const isCandidate = (service: Service): boolean =>
-      isForWriting(service, servers) &&
+      service.metadata?.name !== replicasServiceName(group.cluster) &&
+      isForWriting(service, servers, true) &&
       selectsWorkload({ service, byAnnotation: true, pods: servers, selectsGroup: source.selectsPod });
     const services = await listTrimmed(kube, PATH.services(group.namespace), { labelSelector: `!${LABEL.cluster}` }, isCandidate);
+    return await this.#takeEach(services, servers);
+  }
+
+  async #takeEach(services: readonly Service[], servers: readonly PodFact[]): Promise<boolean> {
+    const { source } = this.#options;
+    const names = services.some(maySuitReplicas) ? await readPlainNames(this.#options, servers[0]) : UNKNOWN_NAMES;
+    const wanted = services.filter((service) => asksForMaster(service) || isForWriting(service, servers, names.wasAlone));
     let isDone = true;
-    for (const service of services.slice(0, MAX_SERVICES)) {
+    for (const service of wanted.slice(0, MAX_SERVICES)) {
       const name = service.metadata?.name ?? "";
-      const result = await this.#take(service, servers);
+      const result = await this.#take(service, servers, names);
+      if (typeof result !== "string") this.#requests.backOff.begin(REFUSED_MS);
       if (result === "retry") isDone = false;
       else if (result === "taken")
         this.#notifier.report(
@@ -97,15 +159,17 @@ export class FurtherServices {
     return isDone;
   }
 
-  async #take(service: Service, servers: readonly PodFact[]): Promise<TakeOverResult> {
+  async #take(service: Service, servers: readonly PodFact[], names: PlainNames): Promise<TakeOverResult> {
     const { kube, group, source, forbidden } = this.#options;
     if (forbidden?.has(ANNOTATION.masterService) === true) return { refused: "this installation takes over no Services" };
-    if (await selectsOthers(this.#options, service, servers)) return { refused: "it also selects pods of another workload" };
+    if (!listsPort(service, servers)) return { refused: "none of its ports leads to the server" };
+    if (!asksForMaster(service) && (await selectsOthers(this.#options, service, servers)))
+      return { refused: "it also selects pods of another workload" };
     const name = service.metadata?.name ?? "";
     const former = source.service(source.masterServiceName());
     const pods = servers.filter((server) => leadsToPort(service, [server]));
     const request = { name, byAnnotation: true, pods, selectsGroup: source.selectsPod, former, follows: true };
-    const result = await takeOver(kube, group, request);
+    const result = await takeOver(kube, group, { ...request, podHostname: hostnameIn(name, names) });
     // The remedies of these refusals are about the annotation `master-service`, which did not name this Service.
     return typeof result === "string" ? result : { refused: result.refused.split(";")[0] ?? "" };
   }

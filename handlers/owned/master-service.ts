@@ -84,7 +84,8 @@ export function selectsWorkload({
   selectsGroup,
 }: Omit<Asked, "group" | "endpointsByHand">): boolean {
   const selector = service.spec?.selector ?? {};
-  if (!byAnnotation || service.metadata?.annotations?.[ANNOTATION.cluster] !== undefined) return false;
+  const named = service.metadata?.annotations?.[ANNOTATION.cluster];
+  if (!byAnnotation || (named !== undefined && !pods.some(({ settings }) => settings.cluster === named))) return false;
   // A StatefulSet replaces its first pod last, so that pod may not be in the group yet.
   const { [POD_NAME_LABEL]: pinned, ...labels } = selector;
   const statefulSetOf = (pod: string): string => pod.replace(/-\d+$/, "");
@@ -146,3 +147,7 @@ export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): s
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);
   return rival === undefined ? undefined : usedBy(rival.cluster, ANOTHER);
 }
+
+/** Like `leadsToPort`, but a headless Service that lists only other ports, such as an exporter's, does not count. */
+export const listsPort = ({ spec: { ports = [] } = {} }: Service, pods: readonly PodFact[]): boolean =>
+  ports.length === 0 || leadsToPort({ spec: { ports } }, pods);

@@ -14,21 +14,28 @@ import { selectorManager } from "../service/selector-manager.ts";
 import { disownSpec } from "../service/spec-ownership.ts";
 import { MAX_IN_SERVICE } from "../watch/used-fields.ts";
 import type { OwnedChange, Pace } from "./change.ts";
-import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
+import { NO_MASTER_YET, type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The maximum number of former master Services to change in one round. A tenant can create thousands of them. */
-const MAX_FORMER = 8;
+export const MAX_FORMER = 8;
+
+/** No pod has this instance label. A headless Service selects it while its address comes from an alias (headless-names.ts). */
+export const BY_ALIAS = "by-alias";
 
 /** Whether the selector is so large that the watch cache may have truncated it. Such a selector is not repaired. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MAX_IN_SERVICE;
 
-/** The changes that the Services of a group need. */
+/**
+ * The changes that the Services of a group need.
+ * @param byAlias the names of the Services that are to select no pod
+ */
 export function serviceRepairs(
   source: Pick<GroupSource, "service" | "masterServiceName" | "formerMasterServices">,
   pods: readonly PodFact[],
   settings: GroupSettings,
+  byAlias: readonly string[] = [],
 ): OwnedChange[] {
   const master = source.service(source.masterServiceName());
   const serving = pods.find(({ instance }) => instance === master?.spec?.selector?.[LABEL.instance]);
@@ -38,7 +45,7 @@ export function serviceRepairs(
   return [
     ...[specs.replicas, specs.sentinel].map((wanted) => repair(source.service(wanted.name), wanted, true)),
     takenOver ? undefined : repair(master, specs.master, false),
-    ...follow(master, settings.cluster, source.formerMasterServices),
+    ...follow(master, settings.cluster, source.formerMasterServices, byAlias),
   ].filter((change) => change !== undefined);
 }
 
@@ -52,7 +59,8 @@ export function ownershipChanges(
 ): OwnedChange[] {
   const names = [source.masterServiceName(), replicasServiceName(cluster), sentinelServiceName(cluster)];
   const isRouted = source.service(source.masterServiceName())?.metadata?.annotations?.[MARK.master] !== undefined;
-  const former = isRouted ? source.formerMasterServices().slice(0, MAX_FORMER) : [];
+  // An adoption can add as many followers as one round changes, besides the Service with the default name.
+  const former = isRouted ? source.formerMasterServices().slice(0, 2 * MAX_FORMER) : [];
   return [...names.flatMap((name) => source.service(name) ?? []), ...former]
     .map((service) => ({ name: service.metadata?.name ?? "", operations: disownSpec(service) }))
     .filter(({ operations }) => operations.length > 0)
@@ -63,17 +71,30 @@ export function ownershipChanges(
  * Points the group's former master Services to the current master too. Clients may still use an old Service name after
  * the annotation `master-service` has changed.
  */
-function follow(master: Service | undefined, cluster: string, formerMasterServices: () => readonly Service[]): OwnedChange[] {
+function follow(
+  master: Service | undefined,
+  cluster: string,
+  formerMasterServices: () => readonly Service[],
+  byAlias: readonly string[],
+): OwnedChange[] {
   const record = master?.metadata?.annotations?.[MARK.master];
   if (record === undefined) return [];
   const instance = master?.spec?.selector?.[LABEL.instance];
-  if (instance === undefined) return [];
+  // Until the first master is confirmed, a follower's clients still need the plain Redis.
+  if (instance === undefined || instance === NO_MASTER_YET) return [];
+  // The webhook accepts only a selector that agrees with the record on the same Service.
+  const ofAlias = { instance: BY_ALIAS, record: record.replace(`"instance":"${instance}"`, `"instance":"${BY_ALIAS}"`) };
+  const isCurrent = ({ metadata, spec }: Service): boolean =>
+    byAlias.includes(metadata?.name ?? "")
+      ? spec?.selector?.[LABEL.instance] === BY_ALIAS && metadata?.annotations?.[MARK.master] === ofAlias.record
+      : spec?.selector?.[LABEL.instance] === instance;
   return formerMasterServices()
-    .filter((service) => service.spec?.selector?.[LABEL.instance] !== instance && !hasHugeSelector(service))
+    .filter((service) => !isCurrent(service) && !hasHugeSelector(service))
     .slice(0, MAX_FORMER)
     .map(({ metadata: { name = "", resourceVersion } = {}, spec }) => {
-      const selector = selectorPatch(cluster, instance, spec?.selector ?? {});
-      const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: record } }, spec: { selector } };
+      const wanted = byAlias.includes(name) ? ofAlias : { instance, record };
+      const selector = selectorPatch(cluster, wanted.instance, spec?.selector ?? {});
+      const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: wanted.record } }, spec: { selector } };
       return { kind: "Service", name, write: { patch }, pace: PACE };
     });
 }

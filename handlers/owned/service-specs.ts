@@ -2,6 +2,8 @@
 import { masterSelector } from "../../model/master-selector.ts";
 import { LABEL, masterServiceName, replicasServiceName, SENTINEL_PORT, sentinelServiceName } from "../../model/names.ts";
 
+export const NO_MASTER_YET = "none-yet";
+
 export interface Port {
   readonly name: string;
   readonly port: number;
@@ -29,7 +31,7 @@ export function serviceSpecs(cluster: string, port: number): Record<"master" | "
       name: masterServiceName(cluster),
       // The instance "none-yet" matches no pod. The handlers replace it when the group has a master. The selector
       // cannot be empty, because Kubernetes would then not manage the endpoints.
-      spec: { selector: masterSelector(cluster, "none-yet"), ports: [redis], publishNotReadyAddresses: true },
+      spec: { selector: masterSelector(cluster, NO_MASTER_YET), ports: [redis], publishNotReadyAddresses: true },
     },
     replicas: {
       name: replicasServiceName(cluster),

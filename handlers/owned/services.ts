@@ -10,6 +10,7 @@ import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { ExistingService, isSecondName } from "./existing-service.ts";
+import { HeadlessNames } from "./headless-names.ts";
 import { masterServiceNames, unusable, yieldsTo } from "./master-service.ts";
 import { Reconciler } from "./reconcile.ts";
 import { ownershipChanges, serviceRepairs } from "./service-repairs.ts";
@@ -38,6 +39,7 @@ export class GroupServices {
   /** by name of a Service other than the master Service */
   readonly #retries = new Map<string, BackOff>();
   readonly #existing: ExistingService;
+  readonly #headless: HeadlessNames;
   readonly #repairs: Reconciler;
   readonly #ownership: Reconciler;
   #halted: Notice | undefined;
@@ -48,6 +50,7 @@ export class GroupServices {
     this.#options = options;
     this.#notifier = notifier;
     this.#existing = new ExistingService(options);
+    this.#headless = new HeadlessNames(options, notifier);
     this.#repairs = new Reconciler(options, notifier);
     this.#ownership = new Reconciler(options, notifier);
   }
@@ -63,8 +66,9 @@ export class GroupServices {
   /**
    * Creates missing Services and repairs changed ones. Call it only on the leader. Rejects if the API server does not
    * answer.
+   * @param servers the master's pod, once for each port of its server
    */
-  async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
+  async ensure(pods: Pods, settings: GroupSettings, servers: Pods = []): Promise<void> {
     const { source } = this.#options;
     const { master, replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);
     const created = [
@@ -75,7 +79,7 @@ export class GroupServices {
     ].filter((name) => name !== undefined);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);
-    this.#repairs.keep(serviceRepairs(source, pods, settings));
+    this.#repairs.keep(serviceRepairs(source, pods, settings, this.#headless.keep(servers)));
     this.#ownership.keep(ownershipChanges(source, settings));
   }
 

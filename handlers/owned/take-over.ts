@@ -41,6 +41,8 @@ export interface TakeOverRequest {
   readonly former: Service | undefined;
   /** true: `former` stays the master Service, and this one only follows it */
   readonly follows?: boolean;
+  /** for a headless Service that follows: the name of a pod in it that is to lead to the master too */
+  readonly podHostname?: string | undefined;
 }
 
 /**
@@ -86,11 +88,14 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
 const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);
 
 /** Returns the patch for the take-over and any reasons to refuse it; undefined if the group already has the Service. */
-function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, selectsGroup, former, follows }: TakeOverRequest) {
-  if (isOwn(service, group)) return undefined;
+function planTakeOver(service: Service, group: GroupId, wanted: TakeOverRequest) {
+  const { byAnnotation, pods, selectsGroup, former, follows, podHostname } = wanted;
+  // The user adds the label to a Service that is to follow.
+  const beginsToFollow = follows === true && service.metadata?.annotations?.[MARK.follows] === undefined;
+  if (isOwn(service, group) && !beginsToFollow) return undefined;
   const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand: false };
   const why = objection(asked);
-  const role = follows === true ? { [MARK.follows]: "true" } : {};
+  const role = follows === true ? { [MARK.follows]: "true", ...(podHostname && { [MARK.podHostname]: podHostname }) } : {};
   const annotations = why === undefined ? { ...recordAnnotations(former), ...originalOf(service, group), ...role } : {};
   const { resourceVersion } = service.metadata ?? {};
   return {
@@ -104,7 +109,7 @@ function planTakeOver(service: Service, group: GroupId, { byAnnotation, pods, se
 }
 
 /** Copies the master record and the history of masters from the annotations of the former master Service. */
-function recordAnnotations(former: Service | undefined): Record<string, string> {
+export function recordAnnotations(former: Service | undefined): Record<string, string> {
   const { [MARK.master]: master, [MARK.history]: history } = former?.metadata?.annotations ?? {};
   return {
     ...(master === undefined ? {} : { [MARK.master]: master }),

@@ -6,7 +6,7 @@
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
-import { HALTED, isClaim, WARNING } from "../../model/reasons.ts";
+import { HALTED, isClaim, REASON, WARNING } from "../../model/reasons.ts";
 import { keepsMasterless } from "../../model/restore.ts";
 import type { GroupState, GroupSummary } from "../../model/status.ts";
 import { refusalOf, type Writes } from "../../model/writes.ts";
@@ -98,8 +98,9 @@ function isHalted(seen: Seen, facts: GroupFacts, found: FoundMaster): boolean {
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster, writes: Writes | undefined): GroupState {
   if (isHalted(seen, facts, found)) return "halted";
   const state = seen.plan?.state ?? "unknown";
+  const hasStrayWrites = seen.standing?.some(({ reason }) => reason === REASON.WritesAtReplica) === true;
   // The plan's state stays "ok", because the upkeep that waits for it, such as a change of users, works on a full server.
-  return state === "ok" && refusalOf(writes) !== undefined ? "degraded" : state;
+  return state === "ok" && (refusalOf(writes) !== undefined || hasStrayWrites) ? "degraded" : state;
 }
 
 /** Returns the confirmed master. Omits `since` unless the master record names that pod and is not a claim. */

@@ -24,6 +24,11 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]
+  # A headless Service that follows the master gets the cluster IP of the master Service. handlers-policy.yaml allows no
+  # other address. Instead of deleting the EndpointSlice, redis-ha empties it.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [create, patch]
   # The password of each group.
   - apiGroups: [""]
     resources: [secrets]

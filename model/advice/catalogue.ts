@@ -7,6 +7,7 @@ import { ON_PODS } from "./pods.ts";
 import { ON_PROTECTION } from "./protection.ts";
 import { ON_RECOVERY } from "./recovery.ts";
 import { ON_RESOURCES } from "./resources.ts";
+import { ON_SERVICES } from "./services.ts";
 import { ON_STATES } from "./states.ts";
 import { ON_VERSIONS } from "./versions.ts";
 import { ON_WORKLOADS } from "./workloads.ts";
@@ -20,6 +21,7 @@ export const PIECES = {
   ...ON_RESOURCES,
   ...ON_PROTECTION,
   ...ON_RECOVERY,
+  ...ON_SERVICES,
   ...ON_VERSIONS,
   ...ON_WORKLOADS,
 };

@@ -28,6 +28,8 @@ const RARE = [
   "create /persistentvolumeclaims",
   "patch /persistentvolumeclaims",
   "create /pods/eviction",
+  "create discovery.k8s.io/endpointslices",
+  "patch discovery.k8s.io/endpointslices",
   "get apps/statefulsets",
   "patch apps/deployments/scale",
   "create networking.k8s.io/networkpolicies",

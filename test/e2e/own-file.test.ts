@@ -12,6 +12,7 @@ import { signal } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import { type Cell, PLACEHOLDER, plainWorkload, SPECIAL_CASES } from "../adoption-table.ts";
+import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { type Extras, GROUP, PASSWORD, Plain, STEP_MS } from "./lib/plain.ts";
@@ -23,6 +24,10 @@ interface Shape extends Extras {
   /** fields of the Redis container */
   readonly server: JsonObject;
   readonly password?: string;
+  /** the name that the clients use; default: the Service `redis`, or the headless one if there is no other */
+  readonly host?: string;
+  /** the workload joins a group of another name, and then the first one again */
+  readonly isRenamed?: boolean;
   readonly isHandMade?: boolean;
   /** how many claims the handlers make for three pods; absent: not checked */
   readonly newClaims?: number;
@@ -30,6 +35,7 @@ interface Shape extends Extras {
 
 const LIMIT = { timeout: 900_000 };
 const MEMORY: Cell = { kind: "Deployment", strategy: "default", pods: 1, storage: "memory" };
+const ON_CLAIMS: Cell = { ...MEMORY, kind: "StatefulSet", storage: "claim templates" };
 const DATA: JsonObject = { name: "data", mountPath: "/data" };
 const SECRET: JsonObject = {
   apiVersion: "v1",
@@ -100,12 +106,21 @@ const SHAPES: readonly Shape[] = [
     claim: { accessModes: ["ReadWriteOncePod"] },
   },
   { name: "no password", cell: MEMORY, server: {} },
+  {
+    name: "names: the pod's, beside a cluster IP, renamed",
+    cell: ON_CLAIMS,
+    server: {},
+    host: "cache-0.cache-pods",
+    isRenamed: true,
+  },
+  { name: "names: the pod's, without a cluster IP", cell: ON_CLAIMS, server: {}, host: "cache-0.cache-pods", isHeadless: true },
+  { name: "names: the headless Service of a Deployment", cell: { ...MEMORY, storage: "claim" }, server: {}, host: "cache-pods" },
   ...SPECIAL_CASES,
 ];
 
 test.concurrent.for(SHAPES.map((shape) => [shape.name, shape] as const))("%s", LIMIT, async ([, shape], { k8s, space }) => {
-  const { name, cell, server, password, isHeadless } = shape;
-  const plain = new Plain(k8s, space, cell, { ...(password && { password }), ...(isHeadless && { host: "cache-pods" }) });
+  const { name, cell, server, password, isHeadless, host = isHeadless ? "cache-pods" : "redis" } = shape;
+  const plain = new Plain(k8s, space, cell, { ...(password && { password }), host });
   const kubectl = async (...words: string[]): Promise<string> => (await k8s.kubectl(["-n", space.namespace, ...words])).stdout;
   const node = await kubectl("get", "nodes", "-o", "jsonpath={.items[-1].metadata.name}");
   const pod = JSON.stringify(shape.pod ?? {})
@@ -120,7 +135,7 @@ test.concurrent.for(SHAPES.map((shape) => [shape.name, shape] as const))("%s", L
       "cache",
       ...["volume", "volume.beta"].map((group) => `${group}.kubernetes.io/storage-provisioner-`),
     );
-  const isDurable = shape.newClaims === undefined ? cell.storage === "claim" : shape.newClaims > 0;
+  const isDurable = shape.newClaims === undefined ? cell.storage !== "memory" : shape.newClaims > 0;
   const uids = async (): Promise<unknown[]> => (await plain.pods()).map(({ metadata }) => metadata?.uid);
 
   await plain.losesNothingIn(async () => {
@@ -141,6 +156,19 @@ test.concurrent.for(SHAPES.map((shape) => [shape.name, shape] as const))("%s", L
 
   const master = async (): Promise<string | undefined> =>
     (await plain.pods()).find(({ metadata }) => metadata?.labels?.[LABEL.role] === "master")?.metadata?.name;
+  const addresses = async (): Promise<string[]> => {
+    const path = "jsonpath={.items[*].endpoints[*].addresses[*]}";
+    return (await kubectl("get", "endpointslices", "-l", "kubernetes.io/service-name=cache-pods", "-o", path)).split(" ");
+  };
+  const clusterIp = await kubectl("get", "service", isHeadless ? "cache-master" : "redis", "-o", "jsonpath={.spec.clusterIP}");
+  await waitUntil("the alias alone", STEP_MS, async () => expect(await addresses()).toEqual([clusterIp]));
+  if (shape.host !== undefined)
+    await plain.losesNothingIn(async () => {
+      expect(await commandLine(ownCluster()).run("switchover", "--yes", `${space.namespace}/cache`)).toMatchObject({ code: 0 });
+      await plain.untilGroup(3);
+      say(`${name}: handed over`);
+    });
+
   const killed = (await master()) ?? "";
   await signal(k8s, space.namespace, killed, String(server.name ?? "redis"), "SIGKILL");
   await waitUntil("another master", STEP_MS, async () => expect((await master()) ?? killed).not.toBe(killed));
@@ -156,8 +184,23 @@ test.concurrent.for(SHAPES.map((shape) => [shape.name, shape] as const))("%s", L
   await plain.losesNothingIn(async () => {
     expect(await plain.change("scale", "--replicas=1")).toBe("");
     await waitUntil("one pod", STEP_MS, async () => expect(await uids()).toHaveLength(1));
+    for (const group of shape.isRenamed ? ["renamed", "cache"] : []) {
+      expect(await plain.change("scale", "--replicas=0")).toBe("");
+      await waitUntil("no pod", STEP_MS, async () => expect(await uids()).toHaveLength(0));
+      expect(await plain.change("annotate", "--overwrite", `${ANNOTATION.cluster}=${group}`)).toBe("");
+      expect(await plain.change("scale", "--replicas=1")).toBe("");
+      await waitUntil(`writes to the group ${group}`, STEP_MS, async () => {
+        for (const one of [host, "redis", `${group}-master`])
+          await space.client.command({ ...plain.target, host: one }, "SET", "k", "v");
+      });
+      say(`${name}: in the group ${group}`);
+    }
     expect(await plain.change("annotate", `${ANNOTATION.cluster}-`, `${ANNOTATION.replicas}-`)).toBe("");
     await plain.untilPlain();
+  });
+  await waitUntil("the headless Service as it was", STEP_MS, async () => {
+    expect(await addresses()).toEqual((await plain.pods()).map(({ status }) => status?.podIP));
+    expect(await kubectl("get", "service", "cache-pods", "-o", "json")).not.toContain("redis-ha.io/");
   });
   // A plain pod on a hostPath may restart on another node.
   if (isDurable && cell.storage === "claim") await plain.keepsWritesOver(() => plain.restart(1, () => plain.untilPlain()));

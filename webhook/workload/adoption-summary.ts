@@ -1,6 +1,8 @@
 /** Words what `kubectl` prints when an adoption begins: what will happen, what redis-ha has set, and how to follow it. Pure. */
 import { ANNOTATION, masterServiceName } from "../../model/names.ts";
 import { shell } from "../../model/shell.ts";
+import { WARNING_LENGTH } from "../config.ts";
+import { hasSeveralPorts } from "../pod/template-reader.ts";
 import type { Adoption } from "./adoption.ts";
 import type { AdoptionWay } from "./adoption-table.ts";
 import type { RollOutPlan } from "./roll-out.ts";
@@ -16,14 +18,37 @@ const WAYS: Readonly<Record<AdoptionWay, string>> = {
 /** A longer value, such as the name of a Secret, is left out, so that the line keeps its command. */
 const LONGEST_VALUE = 40;
 
-/** The first line. */
-export function whatWillHappen(change: WorkloadChange, adoption: Adoption, { target }: RollOutPlan): string {
+/** The first line, or two if `kubectl` would cut one off. */
+export function whatWillHappen(
+  change: WorkloadChange,
+  adoption: Adoption,
+  { target }: RollOutPlan,
+  forbidden: ReadonlySet<string>,
+): string[] {
   const { workload, settings } = change;
   const sentences = [`${WAYS[settings.adoption ?? "copy"]}${target > 1 ? `, and the group gets ${target} pods` : ""}`];
-  if (workload.kind === "StatefulSet") sentences.push("Clients that write must use a Service, not the name of a pod");
+  if (workload.kind === "StatefulSet") sentences.push(namesOfStatefulSet(change, forbidden));
   else if (adoption.takesService)
     sentences.push(`Its Service will lead to the master, as will ${masterServiceName(settings.cluster)}`);
-  return [...sentences, ...onePodAdvice(change, target)].join(". ");
+  const lines = [sentences.join(". "), ...onePodAdvice(change, target)];
+  const asOne = lines.join(". ");
+  return asOne.length > WARNING_LENGTH ? lines : [asOne];
+}
+
+/** The webhook cannot see Services, so it promises the pod's name only where the workload shows no obstacle. */
+function namesOfStatefulSet(
+  { workload, template, settings, oldReplicas }: WorkloadChange,
+  forbidden: ReadonlySet<string>,
+): string {
+  const { name, firstOrdinal, serviceName } = workload;
+  const service = settings.masterService ?? masterServiceName(settings.cluster);
+  const use = `clients that write must use Service ${service}`;
+  if (oldReplicas > 1 || forbidden.has(ANNOTATION.masterService))
+    return `The names of pods will not follow the master, and a headless Service may not: ${use}`;
+  if (serviceName === service) return `The name of pod ${name}-${firstOrdinal} will not follow the master: ${use}`;
+  if (hasSeveralPorts(template))
+    return `With several ports, the name of pod ${name}-${firstOrdinal} may not follow the master: ${use}`;
+  return `Its Services and the pod's DNS name will lead to the master. If a Service also selects other pods, use ${service}`;
 }
 
 /** The last line. Each field that the webhook overrides is named, because no setting may change silently. */

@@ -8,6 +8,7 @@ import { checkClaimPerPod } from "./claim-per-pod.ts";
 import type { CopiedSettings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
 import { checkLeaving, leavingWarnings } from "./leaving.ts";
+import { oneNodeWarnings } from "./one-node.ts";
 import { checkRelease } from "./release-tag.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
@@ -64,6 +65,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "object", warnings: ({ settings }) => settings.warnings },
   { on: ALL, about: "object", warnings: ({ pod }) => pod.warnings },
   { on: ALL, about: "object", warnings: ({ change, plan }) => standingWarnings(change, plan.target) },
+  { on: ALL, about: "object", warnings: ({ change, plan }) => oneNodeWarnings(change, plan.target) },
 ];
 
 /** Runs the checks that apply to the transition, and that `isWanted` selects. */

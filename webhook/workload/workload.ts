@@ -58,7 +58,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
 
   const isAdoption = change.transition === "adopt" && adoption.pods !== undefined;
   const warnings = [
-    ...(isAdoption ? [whatWillHappen(change, adoption, plan)] : plan.corrections),
+    ...(isAdoption ? whatWillHappen(change, adoption, plan, context.config.forbidden) : plan.corrections),
     ...ofChange.warnings,
     ...ofObject.warnings.filter((warning) => !stored.warnings.includes(warning)),
     ...(errors.length > 0 ? [HAS_OLD_ERRORS] : []),

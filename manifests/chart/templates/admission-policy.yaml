@@ -60,7 +60,7 @@ spec:
     - name: workload
       expression: "request.kind.kind.lowerAscii() + ' ' + object.metadata.name"
   validations:
-    - expression: "variables.running <= 1 && (variables.before == 0 || (variables.before == 1 && variables.after <= 1))"
+    - expression: "variables.running <= 1 && variables.before <= 1 && variables.after <= 1"
       reason: Forbidden
       message: >-
         This change takes more than one Redis pod out of its group at once. Scale the workload to 1 replica first, then make this change again.

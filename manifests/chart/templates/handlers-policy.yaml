@@ -24,6 +24,10 @@ spec:
         apiVersions: [v1]
         resources: [networkpolicies, poddisruptionbudgets, rolebindings]
         operations: [CREATE, UPDATE]
+      - apiGroups: [discovery.k8s.io]
+        apiVersions: [v1]
+        resources: [endpointslices]
+        operations: [CREATE, UPDATE]
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments/scale]
@@ -123,6 +127,7 @@ spec:
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master',
         'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried',
+        'redis-ha.io/pod-hostname',
         'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
     # The changed keys that the handlers may not write. Removing load-balancer-source-ranges is allowed, because a
     # Service with that annotation cannot become ClusterIP. cloud.google.com/neg is allowed with the value that GKE adds
@@ -391,3 +396,86 @@ spec:
       matchExpressions:
         - key: redis-ha.io/instance
           operator: DoesNotExist
+---
+# The handlers may write an EndpointSlice only to give a group's headless Service the cluster IP of another Service of that
+# group (handlers/service/alias-slice.ts). The binding passes each Service of the namespace.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-aliases
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: Service
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [discovery.k8s.io]
+        apiVersions: [v1]
+        resources: [endpointslices]
+        operations: [CREATE, UPDATE]
+  matchConditions:
+    - name: is-the-account-of-the-handlers
+      expression: >-
+        request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:redis-ha' ||
+        request.userInfo.username.startsWith('system:serviceaccount:{{ .Release.Namespace }}:redis-ha-handlers-')
+  variables:
+    - name: service
+      expression: object.metadata.labels['kubernetes.io/service-name']
+    - name: isEmpty
+      expression: "!has(object.endpoints) || dyn(object.endpoints) == null || object.endpoints.size() == 0"
+    - name: isOfGroup
+      expression: params.metadata.?labels[?'redis-ha.io/cluster'] == optional.of(object.metadata.labels['redis-ha.io/cluster'])
+    - name: allowedKeys
+      expression: >-
+        dyn(namespaceObject).metadata.?annotations[?'redis-ha.io/allowed-keys'].orValue('').split(',').map(key, key.trim())
+  validations:
+    # kube-proxy ignores a slice with the label service.kubernetes.io/headless.
+    - expression: >-
+        object.metadata.name == variables.service + '-redis-ha' && 'service.kubernetes.io/headless' in object.metadata.labels &&
+        (oldObject == null ? object : oldObject).metadata.labels['endpointslice.kubernetes.io/managed-by'] == 'redis-ha' &&
+        !has(object.metadata.finalizers) && object.metadata.ownerReferences.size() == 1 &&
+        object.metadata.ownerReferences[0].apiVersion == 'v1' && object.metadata.ownerReferences[0].kind == 'Service'
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own EndpointSlices, which a Service owns.
+    - expression: >-
+        object.metadata.labels.size() + object.metadata.?annotations.orValue({}).size() <= 100 &&
+        object.metadata.?annotations.orValue({}).all(key, key in variables.allowedKeys) &&
+        object.metadata.labels.all(key, key in variables.allowedKeys || key in ['kubernetes.io/service-name', 'redis-ha.io/cluster',
+        'endpointslice.kubernetes.io/managed-by', 'service.kubernetes.io/headless'])
+      reason: Forbidden
+      message: >-
+        The handlers of redis-ha cannot write the labels or annotations of other programs. If another webhook adds them,
+        list them in the annotation redis-ha.io/allowed-keys of the namespace.
+    - expression: >-
+        variables.isEmpty || params.metadata.name != variables.service ||
+        variables.isOfGroup && params.spec.?clusterIP.orValue('') == 'None'
+      reason: Forbidden
+      message: The handlers of redis-ha can give an address only to a headless Service of a group.
+    - expression: >-
+        variables.isEmpty || params.metadata.name != object.metadata.ownerReferences[0].name ||
+        variables.isOfGroup && object.endpoints[0].addresses[0] == params.spec.?clusterIP.orValue('')
+      reason: Forbidden
+      message: An EndpointSlice of redis-ha can have only the cluster IP of a Service of the same group.
+    # A policy cannot require that the owner exists. If it does not, Kubernetes deletes the slice, and until then this rule
+    # keeps clients from being sent to the internet.
+    - expression: >-
+        variables.isEmpty || object.addressType != 'FQDN' && object.endpoints.size() == 1 && object.endpoints[0].addresses.size() == 1 &&
+        object.endpoints[0].addresses[0].matches('^((10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|198[.]1[89]|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])|34[.]118[.]2(2[4-9]|3[0-9]))[.]|f[cd][0-9a-f]{2}:)')
+      reason: Forbidden
+      message: An EndpointSlice of redis-ha can have only one address, from a private range.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-aliases
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-aliases
+  validationActions: [Deny]
+  paramRef:
+    parameterNotFoundAction: Deny
+    selector: {}

@@ -39,6 +39,14 @@ spec:
             summary: "{{ $labels.namespace }}/{{ $labels.group }} has a master, but writes fail ({{ $labels.cause }})"
             description: "redis-ha status {{ $labels.namespace }}/{{ $labels.group }} shows the cause and the change that helps."
             runbook_url: docs/runbooks.md#redishawritesrefused
+        - alert: RedisHaWritesAtReplica
+          expr: max by (namespace, group) (redis_ha_group_warning{reason="WritesAtReplica"})
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: "Clients of {{ $labels.namespace }}/{{ $labels.group }} write to a replica, and get READONLY"
+            description: "redis-ha status {{ $labels.namespace }}/{{ $labels.group }} names the Service and the commands that mend it."
+            runbook_url: docs/runbooks.md#redishawritesatreplica
         - alert: RedisHaQuorumLost
           expr: >-
             max by (namespace, group) (redis_ha_group_sentinels_answering) < max by (namespace, group) (redis_ha_group_sentinels_needed)
@@ -121,7 +129,7 @@ spec:
           expr: >-
             max by (namespace, group, reason) (redis_ha_group_warning{
             reason!~"Halted.*|QuorumLost|AtRisk|ArchiveFailing|ArchiveNoReplica|MemoryLow|MaxmemoryReached|MaxclientsReached",
-            reason!~"ServerKilled|BufferLimitReached"})
+            reason!~"WritesAtReplica|ServerKilled|BufferLimitReached"})
             unless on (namespace, group, reason) (redis_ha_group_warning{reason="WritesWithoutCopy"}
             and on (namespace, group) redis_ha_group_work_progressing{phase=~"copy|load"} == 1)
           for: 10m

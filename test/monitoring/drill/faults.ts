@@ -117,6 +117,19 @@ export const FAULTS: readonly Fault[] = [
     cause: scaledDown(DEPLOYMENT.webhook),
   },
   {
+    name: "replica",
+    alert: "RedisHaWritesAtReplica",
+    labels: { group: "cache" },
+    status: /degraded/,
+    manifest: async () => quickstart({ [ANNOTATION.auth]: "none" }),
+    cause: async ({ kubectl }) => {
+      await kubectl("expose", "deployment", "cache", "--name=redis", "--port=6379");
+      const write = "trap exit TERM; while sleep 0.5; do timeout 2 redis-cli -h redis incr n; done";
+      await kubectl("run", "writer", "--image=docker.io/library/redis:7", "--command", "--", "sh", "-c", write);
+      return { words: { SERVICE: "redis" } };
+    },
+  },
+  {
     name: "quorum",
     alert: "RedisHaQuorumLost",
     labels: { group: "cache" },

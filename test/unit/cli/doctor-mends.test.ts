@@ -2,9 +2,10 @@
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import type { Facts, Finding } from "../../../cli/doctor/findings.ts";
-import { annotate, workloadOf } from "../../../cli/doctor/group-pods.ts";
 import type { NetworkPolicy } from "../../../cli/doctor/network.ts";
+import { setAnnotation, workloadIn } from "../../../model/advice/kubectl.ts";
 import { ANNOTATION, MARK } from "../../../model/names.ts";
+import { workloadOfPod } from "../../../model/workload-of.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "../webhook/support.ts";
@@ -61,7 +62,7 @@ test.each([
       },
     },
   };
-  const patch = quoted(annotate(redis("a"), ANNOTATION.minReplicasToWrite, "1")) as JsonObject;
+  const patch = quoted(setAnnotation(workloadIn("shop"), ANNOTATION.minReplicasToWrite, "1").text) as JsonObject;
   const after = structuredClone(before) as { spec: { template: { metadata: { annotations: object } } } };
   Object.assign(after.spec.template.metadata.annotations, at(patch, "spec", "template", "metadata", "annotations"));
   const answer = injectWorkload(after, { ...contextAt(), oldObject: before });
@@ -76,9 +77,9 @@ test("a workload is named in kubectl's form", () => {
     ...pod,
     metadata: { ...pod.metadata, ownerReferences: [{ apiVersion: "apps/v1", kind, name, uid: "u", controller: true }] },
   });
-  expect(workloadOf(pod)).toBe("deployment cache");
-  expect(workloadOf(owner("StatefulSet", "store"))).toBe("statefulset store");
-  expect(workloadOf(owner("ReplicaSet", "by-hand")), "a ReplicaSet of its own").toBe("deployment NAME");
+  expect(workloadOfPod(pod)).toEqual({ kind: "deployment", name: "cache" });
+  expect(workloadOfPod(owner("StatefulSet", "store"))).toEqual({ kind: "statefulset", name: "store" });
+  expect(workloadOfPod(owner("ReplicaSet", "by-hand")), "a ReplicaSet of its own").toBeUndefined();
 });
 
 test("unsafe names and images from the cluster are left out of the printed commands", () => {

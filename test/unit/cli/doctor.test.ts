@@ -89,7 +89,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     "hint",
     "services",
     /Service shop\/shop-redis selects Redis pods of shop\/cache/,
-    /patch deployment cache .*"redis-ha.io\/master-service":"shop-redis"/,
+    /annotate service shop-redis redis-ha.io\/leads-to=master/,
   ],
   ["no webhook", () => ({ webhook: MISSING }), "broken", "webhook", /no MutatingWebhookConfiguration/, /redis-ha install/],
   ["no caBundle", () => ({ webhook: webhook("") }), "broken", "webhook", /has no caBundle/, /logs/],

@@ -170,7 +170,7 @@ describe("uninject", () => {
     }).text;
     const back = uninjectText(source(text));
     expect(back.text).not.toContain("redis-ha");
-    expect(parse(back.text)).toEqual(parse(DEPLOYMENT));
+    expect(parse(back.text)).toEqual(parse(DEPLOYMENT.replace("replicas: 3", "replicas: 1")));
     expect(back.text).toContain("# The cache of the shop.");
   });
 

@@ -182,6 +182,23 @@ describe("watchAbandoned", () => {
     expect(reports[0]?.message).toContain("leads to legacy-5c5c5c5c5-abcde");
   });
 
+  test("a Service is given back to a plain workload that has replaced the deleted one", async () => {
+    api.put(path, service() as never);
+    api.put(PATH.pods("shop", "next"), outsider({ name: "next", creationTimestamp: "2026-11-23T12:00:00Z" }) as never);
+    start();
+    await vi.waitFor(() => expect(stored().spec?.selector).toEqual({ app: "legacy" }), { timeout: 50_000 });
+  });
+
+  test("a Service that redis-ha made is not led to several plain pods", async () => {
+    putObjects();
+    delete stored().metadata?.annotations?.["redis-ha.io/original-selector"];
+    for (const name of ["one", "two"])
+      api.put(PATH.pods("shop", name), outsider({ name, labels: { app: "legacy", tier: "b" } }) as never);
+    const reports = start();
+    await vi.waitFor(() => expect(reports[0]?.message).toContain("separate masters"), { timeout: 50_000 });
+    expect(patches()).toEqual([]);
+  });
+
   const claimed = service({ "redis-ha.io/master": JSON.stringify({ ...RECORD, reason: "WaitingForPods" }) });
 
   test.each([

@@ -176,14 +176,14 @@ describe("a StatefulSet that was scaled to 0 and then to 1", () => {
 });
 
 describe("a replica outside the group", () => {
-  function factsAt(at: string): GroupFacts {
+  function factsAt(at: string, ip = "10.0.9.9"): GroupFacts {
     const facts = expand({
       at,
       redis: { a: "master 9" },
       sentinels: { a: "a 7" },
       service: { selects: "a", record: "a epoch 7" },
     });
-    const replicas = [{ ip: "10.0.9.9", port: 6379, online: true, offset: 9, lagS: 0 }];
+    const replicas = [{ ip, port: 6379, online: true, offset: 9, lagS: 0 }];
     const members = facts.members.map((one) => (one.redis?.state === "up" ? { ...one, redis: { ...one.redis, replicas } } : one));
     return { ...facts, members };
   }
@@ -205,5 +205,13 @@ describe("a replica outside the group", () => {
     const facts = factsAt("11s");
     const plan = decide({ ...facts, foreignReplicas: reader.of(facts) }, freshMemory(START));
     expect(said(plan, "ForeignReplica") ?? "").toMatch(words);
+  });
+
+  test.for(["reports-0.reports", factsAt("0s").members[0]?.pod.ip])("is named although it announces %s", async (announced) => {
+    const options = optionsWith({ "shop/pods": { items: [{ metadata: ownedBy("ReplicaSet", "reports-5d9f") }] } });
+    const reader = new ForeignReplicas(options, async () => "id=7 addr=10.0.9.9:41000 laddr=10.0.0.1:6379 flags=S\n");
+    for (const at of ["0s", "10s"]) reader.of(factsAt(at, announced));
+    await setImmediate();
+    expect(reader.of(factsAt("11s", announced))).toEqual([{ who: "Deployment reports", source: "a" }]);
   });
 });

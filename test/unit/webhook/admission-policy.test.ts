@@ -92,6 +92,7 @@ describe("a group of more than one Redis pod does not leave in one step", () => 
     ],
     ["together with a scale to 1", { before: workload({ annotations: cluster }), after: workload({ replicas: 1 }) }],
     ["together with a scale to 3", { before: workload(one), after: plain }],
+    ["from 0 pods to 3", { before: workload({ ...one, replicas: 0 }), after: plain }],
     ["directly after a scale to 1", { before: workload({ ...one, running: 3 }), after: workload({ replicas: 1 }) }],
   ])("%s: refused, with the commands on one line", (_name, change) => {
     const text = refusal(change) ?? "allowed";

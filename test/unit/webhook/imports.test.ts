@@ -22,7 +22,7 @@ test("no call to anything else during an admission: the webhook imports only its
     });
   expect(imports.length).toBeGreaterThan(20);
   const others = imports.filter(
-    ({ from }) => !(from.startsWith("./") || /^(\.\.\/)+(model\/|[a-z-]+\.ts)/.test(from) || ALLOWED.test(from)),
+    ({ from }) => !(from.startsWith("./") || /^(\.\.\/)+(model\/|pod\/|[a-z-]+\.ts)/.test(from) || ALLOWED.test(from)),
   );
   expect(others).toEqual([]);
   // The webhook may import only types from node:https. The patterns above skip `import type`.

@@ -1,0 +1,119 @@
+/** Clients that reach a replica are seen, and a Service never leads to several masters. own-file.test.ts has the adoptions. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { stringify } from "yaml";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, LEADS_TO, REDIS_PORT } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
+import { type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { type Cell, plainWorkload } from "../adoption-table.ts";
+import { follow } from "../advice/follow.ts";
+import { blocksOf } from "../guides/blocks.ts";
+import { runBlocks } from "../guides/run.ts";
+import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { waitForEvent } from "./lib/events.ts";
+import { STEP_MS } from "./lib/plain.ts";
+import { test } from "./lib/scenario.ts";
+import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
+
+const LIMIT = { timeout: 900_000 };
+const CELL: Cell = { kind: "StatefulSet", strategy: "Parallel", pods: 1, storage: "claim templates" };
+
+/** A new group of three pods, without a password. */
+function manifest(more: Readonly<Record<string, string>> = {}): string {
+  const workload = plainWorkload(CELL, { args: ["--unixsocket", "/tmp/redis.sock"] });
+  const annotations = { [ANNOTATION.cluster]: "cache", [ANNOTATION.auth]: "none", ...more };
+  return stringify({
+    ...workload,
+    metadata: { name: "cache", annotations },
+    spec: { ...(workload.spec as object), replicas: 3 },
+  });
+}
+
+const kubectlIn =
+  (k8s: K8s, namespace: string) =>
+  async (...words: string[]): Promise<string> =>
+    (await k8s.kubectl(["-n", namespace, ...words], { timeoutMs: STEP_MS })).stdout;
+
+const podWith = async (kubectl: ReturnType<typeof kubectlIn>, role: string): Promise<string> =>
+  await waitUntil(
+    `a ${role}`,
+    STEP_MS,
+    async () => await kubectl("get", "pods", "-l", `${LABEL.role}=${role}`, "-o", "jsonpath={.items[0].metadata.name}"),
+  );
+
+test.concurrent("writes at a replica are reported, and the printed commands mend the Service", LIMIT, async ({ k8s, space }) => {
+  const { namespace, client } = space;
+  const kubectl = kubectlIn(k8s, namespace);
+  const printed = async (command: string): Promise<string> =>
+    (await commandLine(ownCluster()).run(command, `${namespace}/cache`)).stdout;
+  const spec = { clusterIP: "None", selector: { app: "cache" }, ports: [{ port: REDIS_PORT }] };
+  await space.apply({ yaml: stringify({ apiVersion: "v1", kind: "Service", metadata: { name: "cache-pods" }, spec }) });
+  await space.apply({ yaml: manifest() });
+  await kubectl("rollout", "status", "statefulset/cache");
+  const stranger = ["--replicaof", "cache-master", "6379", "--replica-priority", "0", "--replica-announce-ip", "reports"];
+  await kubectl("create", "deployment", "reports", "--image=docker.io/library/redis:7", "--", "redis-server", ...stranger);
+
+  await client.startWriters(
+    { host: `${await podWith(kubectl, "replica")}.cache-pods`, port: REDIS_PORT },
+    { writers: 1, pauseMs: 200 },
+  );
+  const advice = ADVICE.leadToMaster({ namespace, cluster: "cache" }, ["cache-pods"]);
+  await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.WritesAtReplica, {
+    withinMs: STEP_MS,
+    containing: advice.text,
+  });
+  const status = await printed("status");
+  say(status);
+  expect.soft(status).toMatch(/degraded.*Service cache-pods leads there/s);
+  await follow(ADVICE.leadToMaster({ namespace, cluster: "cache" }, ["cache-pods"]), await printed("doctor"));
+  await client.stopWriters();
+  await waitUntil("writes by both names", STEP_MS, async () => {
+    for (const host of ["cache-pods", "cache-0.cache-pods"]) await client.command({ host, port: REDIS_PORT }, "SET", "k", "v");
+    await kubectl("get", "endpointslice", "cache-pods-redis-ha");
+  });
+
+  const podIp = await kubectl("get", "pod", "cache-0", "-o", "jsonpath={.status.podIP}");
+  const alias: object = JSON.parse(await kubectl("get", "endpointslice", "cache-pods-redis-ha", "-o", "json"));
+  const input = JSON.stringify({ ...alias, endpoints: [{ addresses: [podIp] }] });
+  const asHandlers = [`--as=system:serviceaccount:${SYSTEM}:${HANDLERS_ACCOUNT}`, "--dry-run=server"];
+  await expect(k8s.kubectl([...asHandlers, "create", "-f", "-"], { input })).rejects.toThrow(/only the cluster IP/);
+
+  await kubectl("annotate", "service", "cache-pods", `${LEADS_TO.key}=${LEADS_TO.allPods}`, "--overwrite");
+  await waitUntil("all pods again", STEP_MS, async () => {
+    expect(await kubectl("get", "service", "cache-pods", "-o", "jsonpath={.spec.selector}")).toBe('{"app":"cache"}');
+    expect(await kubectl("get", "endpointslice", "cache-pods-redis-ha", "-o", "json")).not.toContain('"addresses"');
+  });
+  await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.ForeignReplica, {
+    withinMs: STEP_MS,
+    containing: "Deployment reports",
+  });
+  await waitUntil("the end of the warning", STEP_MS, async () => expect(await printed("status")).toMatch(/cache {2}ok/));
+});
+
+test.concurrent("the guide's way back from TLS leaves one server with the data", LIMIT, async ({ k8s, space }) => {
+  const { namespace, client } = space;
+  const kubectl = kubectlIn(k8s, namespace);
+  await makeTlsSecret(k8s, namespace, await makeDayAuthority());
+  const yaml = manifest({ [ANNOTATION.tls]: `secret:${TLS_SECRET}` });
+  await space.apply({ yaml });
+  await kubectl("rollout", "status", "statefulset/cache");
+  await waitUntil("a write", STEP_MS, async () => {
+    const write = ["redis-cli", "-s", "/tmp/redis.sock", "set", "kept", "yes"];
+    expect(await kubectl("exec", await podWith(kubectl, "master"), "-c", "redis", "--", ...write)).toBe("OK\n");
+  });
+
+  const guide = "docs/adoption.md";
+  const way = blocksOf(readFileSync(join(PROJECT, guide), "utf8")).find(({ commands }) => commands.includes("redis-ha uninject"));
+  const blocks = blocksOf(
+    ["```sh", 'cd "$GUIDE"', "cat > cache.yaml <<'YAML'", yaml, "YAML", way?.commands ?? "false", "```"].join("\n"),
+  );
+  await runBlocks(guide, blocks, { cluster: ownCluster(), namespace, bundled: commandLine(ownCluster()).program });
+  await waitUntil("the plain Redis", STEP_MS, async () => {
+    expect(await client.command({ host: "cache-master", port: REDIS_PORT }, "GET", "kept")).toBe("yes");
+  });
+  expect(await kubectl("get", "pods", "-l", "app=cache", "-o", "name")).toBe("pod/cache-0\n");
+});
