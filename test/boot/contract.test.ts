@@ -5,10 +5,10 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
-import { MIN_REPLICAS } from "../../handlers/policies/replica-count.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { livingMajority, sentinelsReaching } from "../../model/members.ts";
 import { freshMemory } from "../../model/memory.ts";
+import { MIN_REPLICAS } from "../../model/min-replicas.ts";
 import { ENV, REDIS_PORT } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { GUARD } from "../../model/timing.ts";
