@@ -251,6 +251,12 @@ rules:
       - deployments/scale
     verbs:
       - patch
+  - apiGroups:
+      - apps
+    resources:
+      - deployments/status
+    verbs:
+      - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1273,6 +1279,7 @@ spec:
           - v1
         resources:
           - deployments/scale
+          - deployments/status
         operations:
           - UPDATE
   matchConditions:
@@ -1335,6 +1342,7 @@ spec:
           - v1
         resources:
           - deployments/scale
+          - deployments/status
         operations:
           - UPDATE
   matchConditions:
@@ -1400,9 +1408,12 @@ spec:
     - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).size() <= 64 && object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists') || object.metadata.name.endsWith('-redis-ha-plain') && object.spec.?podSelector.?matchLabels.orValue({}).size() > 0 && object.spec.?ingress.orValue([]).all(rule, has(rule.ports) && has(rule.from) && rule.from.all(peer, peer.?podSelector.?matchLabels[?'redis-ha.io/cluster'].hasValue() && !has(peer.namespaceSelector) || peer.?podSelector.?matchLabels[?'app.kubernetes.io/name'].orValue('') == 'redis-ha')) && authorizer.group('networking.k8s.io').resource('networkpolicies').check('patch').allowed()
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
-    - expression: request.resource.resource != 'deployments' || dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 && dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
+    - expression: request.resource.resource != 'deployments' || request.subResource != 'scale' || dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 && dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
       reason: Forbidden
       message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, in a namespace that the webhook checks.
+    - expression: request.resource.resource != 'deployments' || request.subResource != 'status' || dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled' && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.conditions.size() <= 16 && dyn(object).status.conditions.map(one, one.type) == dyn(oldObject).status.conditions.map(one, one.type) && dyn(object).status.conditions.all(one, dyn(oldObject).status.conditions.exists(old, one == old || one.type == 'Progressing' && timestamp(one.lastUpdateTime) > timestamp(old.lastUpdateTime) && one.size() == old.size() && one.all(field, field == 'lastUpdateTime' || field in old && one[field] == old[field])))
+      reason: Forbidden
+      message: In the status of a Deployment, the handlers of redis-ha can only move the time of its last progress forward.
     - expression: "request.resource.resource != 'networkpolicies' || object.spec.?policyTypes.orValue([]) == ['Ingress'] && object.spec.?egress.orValue([]) == [] || object.metadata.name.matches('-redis-ha-(members|plain)$') && has(object.spec.egress) && object.spec.egress.all(rule, has(rule.ports) && has(rule.to) && rule.to.all(peer, has(peer.ipBlock) || has(peer.namespaceSelector) ? rule.ports.all(port, has(port.port) && !has(port.endPort) && string(port.port) in (has(peer.ipBlock) ? ['53'] : ['53', '5353'])) && (has(peer.ipBlock) ? peer.ipBlock.cidr.matches('^((10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])|169[.]254|34[.]118[.]2(2[4-9]|3[0-9]))[.][0-9.]+/32|f[cd][0-9a-f]{2}:[0-9a-f:]+/128)$') : peer.namespaceSelector.?matchLabels[?'kubernetes.io/metadata.name'].orValue('') == 'openshift-dns' || peer.namespaceSelector.?matchLabels[?'kubernetes.io/metadata.name'].orValue('') == 'kube-system' && peer.?podSelector.?matchLabels[?'k8s-app'].orValue('') in ['kube-dns', 'node-local-dns']) : peer.?podSelector.?matchLabels.orValue({}).size() > 0))"
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can have only rules for ingress, and for egress within its namespace or to DNS.

@@ -25,6 +25,7 @@ import { GroupNotifier } from "./notifier.ts";
 import { GroupObjects } from "./objects.ts";
 import { Outsiders } from "./outsiders.ts";
 import { PodEvents } from "./pod-events.ts";
+import { ProgressDeadline } from "./progress-deadline.ts";
 import { Rounds } from "./rounds.ts";
 import type { GroupOptions, GroupView } from "./source.ts";
 import { UserKeeper } from "./user-keeper.ts";
@@ -56,6 +57,7 @@ export class Group {
   readonly #comparisons: Comparisons;
   readonly #secretUsers: SecretUsersReader;
   readonly #userKeeper: UserKeeper;
+  readonly #progressDeadline: ProgressDeadline;
   readonly #podEvents: PodEvents;
   readonly #scales: WorkloadScales;
   readonly #foreignReplicas: ForeignReplicas;
@@ -94,6 +96,7 @@ export class Group {
     this.#comparisons = new Comparisons(options, this.#links, this.#notifier);
     this.#secretUsers = new SecretUsersReader(options, () => this.wake());
     this.#userKeeper = new UserKeeper(options, this.#notifier, () => this.wake());
+    this.#progressDeadline = new ProgressDeadline(options);
     this.#podEvents = new PodEvents(options);
     this.#scales = new WorkloadScales(options);
     this.#foreignReplicas = new ForeignReplicas(
@@ -233,6 +236,7 @@ export class Group {
     this.#plan = { ...plan, actions: [] };
     this.#memory = plan.memory;
     this.#notifier.reportRound(plan.notices);
+    this.#progressDeadline.keep(facts, plan.memory);
     const { endpointsLate } = plan.memory;
     if (endpointsLate !== undefined && facts.at - endpointsLate.since >= ROUTING.askMs) source.askEndpoints();
     const acting = performance.now();

@@ -68,6 +68,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments/scale]
     verbs: [patch]
+  # A roll-out does not exceed its deadline while a pod copies or loads. handlers-policy.yaml allows only that one time.
+  - apiGroups: [apps]
+    resources: [deployments/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

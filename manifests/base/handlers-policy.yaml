@@ -29,7 +29,7 @@ spec:
         operations: [CREATE, UPDATE]
       - apiGroups: [apps]
         apiVersions: [v1]
-        resources: [deployments/scale]
+        resources: [deployments/scale, deployments/status]
         operations: [UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
@@ -73,7 +73,7 @@ spec:
         operations: [CREATE, UPDATE]
       - apiGroups: [apps]
         apiVersions: [v1]
-        resources: [deployments/scale]
+        resources: [deployments/scale, deployments/status]
         operations: [UPDATE]
   matchConditions:
     - name: is-the-account-of-the-handlers
@@ -234,11 +234,24 @@ spec:
     # A request to scale does not show the workload's annotations, so the webhook checks those (webhook/scale.ts).
     # 25 is the limit of dedicated-policy.yaml.
     - expression: >-
-        request.resource.resource != 'deployments' ||
+        request.resource.resource != 'deployments' || request.subResource != 'scale' ||
         dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 &&
         dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
       reason: Forbidden
       message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, in a namespace that the webhook checks.
+    # A Deployment on its way back has no annotation of redis-ha, so this rule cannot ask for one.
+    - expression: >-
+        request.resource.resource != 'deployments' || request.subResource != 'status' ||
+        dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled' &&
+        [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' ||
+        field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) &&
+        dyn(object).status.conditions.size() <= 16 &&
+        dyn(object).status.conditions.map(one, one.type) == dyn(oldObject).status.conditions.map(one, one.type) &&
+        dyn(object).status.conditions.all(one, dyn(oldObject).status.conditions.exists(old, one == old ||
+        one.type == 'Progressing' && timestamp(one.lastUpdateTime) > timestamp(old.lastUpdateTime) &&
+        one.size() == old.size() && one.all(field, field == 'lastUpdateTime' || field in old && one[field] == old[field])))
+      reason: Forbidden
+      message: In the status of a Deployment, the handlers of redis-ha can only move the time of its last progress forward.
     # NetworkPolicies are additive, so an egress rule could lift an administrator's restrictions. It may lead only to
     # labelled pods of the same namespace, and to the ports of DNS at its pods or at single internal addresses.
     - expression: >-

@@ -32,6 +32,7 @@ const RARE = [
   "patch discovery.k8s.io/endpointslices",
   "get apps/statefulsets",
   "patch apps/deployments/scale",
+  "patch apps/deployments/status",
   "create networking.k8s.io/networkpolicies",
   "patch networking.k8s.io/networkpolicies",
   "create policy/poddisruptionbudgets",

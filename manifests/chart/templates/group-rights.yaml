@@ -69,6 +69,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments/scale]
     verbs: [patch]
+  # A roll-out does not exceed its deadline while a pod copies or loads. handlers-policy.yaml allows only that one time.
+  - apiGroups: [apps]
+    resources: [deployments/status]
+    verbs: [patch]
 {{- if and (ne (toString .Values.allNamespaces) "false") (not .Values.onlyNamespaces) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

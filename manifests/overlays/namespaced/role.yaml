@@ -39,7 +39,7 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [list, create, patch]
   - apiGroups: [apps]
-    resources: [deployments/scale]
+    resources: [deployments/scale, deployments/status]
     verbs: [patch]
   - apiGroups: [""]
     resources: [events]

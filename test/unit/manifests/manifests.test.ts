@@ -142,7 +142,10 @@ describe("RBAC", () => {
   test("grants exactly the resources that the sources use", () => {
     expect(
       [...granted]
-        .filter((resource) => !["pods/status", "pods/eviction", "deployments/scale", "clusterroles"].includes(resource))
+        .filter(
+          (resource) =>
+            !["pods/status", "pods/eviction", "deployments/scale", "deployments/status", "clusterroles"].includes(resource),
+        )
         .toSorted(),
     ).toEqual([...used].toSorted());
   });
