@@ -84,12 +84,18 @@ describe.concurrent("a recorder", () => {
 const MB = 1_000_000;
 
 /** Writes 15 MB a second that do not compress, and counts the writes in a key. A slow machine needs longer for the same bytes. */
-async function writeFor(master: Server, seconds: number): Promise<void> {
+async function writeFor(master: Server, recorded: Server, seconds: number): Promise<void> {
   const began = performance.now();
   for (let tenth = 1; tenth <= seconds * 10; tenth++) {
     const writes = master.client.pipeline();
     for (let key = 0; key < 100; key++) writes.set(`key${key}`, randomBytes(15_000)).incr("writes");
     await writes.exec();
+    // An archiver that gets no processor time would overflow the server's output buffer. One that waits for the store hangs here.
+    const offset = await master.offset();
+    await seen("the archiver's ACK", async () => {
+      const acks = [...(await recorded.client.info("replication")).matchAll(/,offset=(\d+)/g)];
+      return acks.some(([, acked]) => Number(acked) > offset - 30 * MB);
+    });
     await pause(Math.max(0, began + tenth * 100 - performance.now()));
   }
 }
@@ -109,10 +115,11 @@ test.runIf(THOROUGH)(
     await pod.until("the base", ({ recording }) => (recording?.progress?.done ?? 0) > 20 * MB);
     s3.setStalled(true);
     const stalledAt = Date.now();
-    await writeFor(master, 65);
+    await writeFor(master, pod.server, 65);
     s3.setStalled(false);
     const backAt = Date.now();
-    await writeFor(master, 20);
+    await writeFor(master, pod.server, 5);
+    await seen("an empty spool", async () => (await readdir(join(pod.folder, "spool"))).length === 0);
     await pod.stored(master);
     const status = await readFile(`/proc/${pod.process.pid}/status`, "utf8");
     const peakMiB = Number(/^VmHWM:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
