@@ -5,7 +5,10 @@ import { shell } from "../shell.ts";
 import { change, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
 
-const PARALLEL = JSON.stringify({ spec: { podManagementPolicy: "Parallel" } });
+// `kubectl replace` would write the whole copy into this annotation, and the next `kubectl apply` would then remove all that
+// the user's file lacks, such as the group's annotations.
+const NOT_APPLIED = { annotations: { "kubectl.kubernetes.io/last-applied-configuration": null } };
+const PARALLEL = JSON.stringify({ metadata: NOT_APPLIED, spec: { podManagementPolicy: "Parallel" } });
 
 /** The place of a server's option in a pod template. */
 export interface OptionPlace {
