@@ -1,15 +1,13 @@
 /** Installs the node agent, and powers off the master's node under clients that have no settings. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { isIPv6 } from "node:net";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { NODE_AGENT } from "../../model/names.ts";
-import { containerPid, nodeExec, nodeNames, poweroff, poweron } from "../cluster/cluster.ts";
+import { nodeExec, nodeNames, poweroff, poweron } from "../cluster/cluster.ts";
 import { step } from "../cluster/progress.ts";
 import type { Gaps } from "../writer/default-client.ts";
 import { ClientPod } from "./client-pod.ts";
+import { startDefaultClients } from "./default-clients.ts";
 import { type Group, WHOLE_MS } from "./group.ts";
 import { type K8s, PROJECT, SYSTEM } from "./k8s.ts";
 import { NO_TRANSLATION, statelessTranslation } from "./stateless-translation.ts";
@@ -56,7 +54,7 @@ export async function loseMastersNode(
     nodeNames(where).find((name) => name !== node),
   );
   await untilGuarded(group);
-  const { port, password = "" } = await group.throughService();
+  const { port } = await group.throughService();
   const { spec } = await group.service();
   const service = { ip: spec?.clusterIP ?? "", port };
   const client = await k8s.kube.get<Pod>(PATH.pods(namespace, CLIENT));
@@ -65,19 +63,7 @@ export async function loseMastersNode(
   };
   const leadTo = (ip: string): Promise<void> => translate(statelessTranslation(client.status?.podIP ?? "", service, ip));
   await leadTo(master.ip);
-  const host = isIPv6(service.ip) ? `[${service.ip}]` : service.ip;
-  const inPod = ["--net", `--target=${await containerPid(namespace, CLIENT, "client", where)}`];
-  const clients = spawn("nsenter", [...inPod, process.execPath, join(PROJECT, "scripts/writer/default-client.ts")], {
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
-    env: { ...process.env, REDIS_URL: `redis://:${encodeURIComponent(password)}@${host}:${port}` },
-  });
-  const goOn = async (): Promise<Gaps> => {
-    clients.send("");
-    const [gaps] = await once(clients, "message", { signal: AbortSignal.timeout(WHOLE_MS) }).catch((cause: unknown) => {
-      throw new Error(`the clients have hung for ${WHOLE_MS / 1000} s`, { cause });
-    });
-    return gaps;
-  };
+  const { goOn, stop } = await startDefaultClients(group, cluster, CLIENT);
   try {
     await goOn();
     await step(`power off ${node}`, () => poweroff(node, where));
@@ -89,7 +75,7 @@ export async function loseMastersNode(
     await leadTo(successor.ip);
     return await goOn();
   } finally {
-    clients.kill();
+    stop();
     await translate(NO_TRANSLATION);
     await step(`power on ${node}`, () => poweron(node, where));
   }

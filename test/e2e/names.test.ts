@@ -1,12 +1,15 @@
 /** Clients that reach a replica are seen, and a Service never leads to several masters. own-file.test.ts has the adoptions. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { stringify } from "yaml";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, LEADS_TO, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { NAMES } from "../../model/timing.ts";
+import { startDefaultClients } from "../../scripts/driver/default-clients.ts";
+import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Cell, plainWorkload } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";
@@ -14,7 +17,7 @@ import { blocksOf } from "../guides/blocks.ts";
 import { runBlocks } from "../guides/run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
-import { waitForEvent } from "./lib/events.ts";
+import { eventsSoFar, waitForEvent } from "./lib/events.ts";
 import { STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
 import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
@@ -116,4 +119,20 @@ test.concurrent("the guide's way back from TLS leaves one server with the data",
     expect(await client.command({ host: "cache-master", port: REDIS_PORT }, "GET", "kept")).toBe("yes");
   });
   expect(await kubectl("get", "pods", "-l", "app=cache", "-o", "name")).toBe("pod/cache-0\n");
+});
+
+test.concurrent("a hand-over with default clients is no write at a replica", LIMIT, async ({ k8s, space, onTestFinished }) => {
+  const group = space.group("cache");
+  await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
+  await waitUntil("a whole group", STEP_MS, async () => await group.whole({ replicas: 2, sentinels: 3 }));
+  const clients = await startDefaultClients(group, ownCluster(), "client");
+  onTestFinished(clients.stop);
+  await clients.goOn();
+  expect(await commandLine(ownCluster()).run("switchover", "--yes", `${space.namespace}/cache`)).toMatchObject({ code: 0 });
+  // Nothing is to happen, so there is no condition to wait for.
+  await sleep(NAMES.settleMs + 2 * NAMES.strayForMs);
+  await clients.goOn();
+  const reasons = (await eventsSoFar(k8s, space.namespace, "Deployment", "cache")).map(({ reason }) => reason);
+  expect(reasons).toContain(REASON.MasterRouted);
+  expect(reasons).not.toContain(REASON.WritesAtReplica);
 });
