@@ -92,14 +92,16 @@ function podOf(workload: JsonObject, name: string, pool?: Pool): Pod {
 describe.for(SPECIAL_CASES.map((one) => [one.name, one] as const))("%s", ([, one]) => {
   const [file, claims] = [fileOf(one), claimsFor(one)];
   const adopted = (): Result => annotate(settled(file), THREE, claims);
+  const ofOneNode = one.pod?.nodeSelector === undefined ? [] : [expect.stringContaining("all pods run on one node")];
 
-  test("is adopted by the one command, which prints at most three lines", () => {
+  test("is adopted by the one command, which prints at most three lines about that", () => {
     const { errors, warnings, stored } = adopted();
     expect(errors).toEqual([]);
     expect(ofPods(stored)).toEqual({ cluster: "cache", replicas: "3", adoption: "copy", ...one.derived });
     expect(warnings).toEqual([
       expect.stringContaining("copies the data and takes over, and the group gets 3 pods"),
       ...(one.newClaims > 0 ? [expect.stringMatching(`makes ${one.newClaims}( more)? claims of 1Gi`)] : []),
+      ...ofOneNode,
       expect.stringContaining("Follow it with: redis-ha -n shop status cache --watch"),
     ]);
   });
@@ -121,7 +123,7 @@ describe.for(SPECIAL_CASES.map((one) => [one.name, one] as const))("%s", ([, one
   test("says how to get three pods if it gets only the group's name", () => {
     const { warnings } = annotate(settled(file), GROUP, claims);
     expect(warnings[0]).toMatch(/For three pods and a failover, add redis-ha.io\/replicas=3$/);
-    expect(warnings.length).toBeLessThanOrEqual(3);
+    expect(warnings.length).toBeLessThanOrEqual(3 + ofOneNode.length);
   });
 });
 
