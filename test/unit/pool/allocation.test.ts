@@ -152,7 +152,8 @@ test.for<[string, (cluster: StandIn) => unknown]>([
 test("doctor lists the unused siblings, and warns of the newest", async () => {
   const cluster = await group();
   const claims = [...cluster.claims.values()].map((one) => ({ ...one, metadata: { ...one.metadata, namespace: "shop" } }));
-  const fixes = (pods: StoredPod[]): string[] => unusedClaims({ claims, pods } as unknown as Facts).map(({ mend }) => mend);
+  const fixes = (pods: StoredPod[]): string[] =>
+    unusedClaims({ groups: [], claims, pods } as unknown as Facts).map(({ mend }) => mend);
   expect(fixes(cluster.living())).toEqual([]);
   expect(fixes([])).toEqual([expect.stringMatching(/^start the group again/), `kubectl -n shop delete pvc ${TWO}`]);
 });

@@ -149,7 +149,9 @@ describe("storage that an annotation chooses", () => {
     );
     expect(cluster.claims.size).toBeLessThanOrEqual(4);
     const claims = [...cluster.claims.values()].map((one) => ({ ...one, metadata: { ...one.metadata, namespace: "shop" } }));
-    const advice = unusedClaims({ claims, pods: [] } as unknown as Facts).find(({ message }) => message.includes(ONE));
+    const advice = unusedClaims({ groups: [], claims, pods: [] } as unknown as Facts).find(({ message }) =>
+      message.includes(ONE),
+    );
     expect(advice?.mend).toMatch(/patch pv .*Retain.* && .*delete pvc cache-1-redis-ha/);
   });
 
