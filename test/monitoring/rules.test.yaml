@@ -228,6 +228,19 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop, group: cache, reason: Stalled }
 
+  - name: clients go on writing to a replica, and those of another group soon stop
+    interval: 15s
+    input_series:
+      - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="cache",reason="WritesAtReplica"}', values: "1x60" }
+      - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="carts",reason="WritesAtReplica"}', values: "1x2 stale" }
+    alert_rule_test:
+      - { eval_time: 45s, alertname: RedisHaWritesAtReplica, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: RedisHaWritesAtReplica
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: shop, group: cache }
+      - { eval_time: 11m, alertname: RedisHaWarningStands, exp_alerts: [] }
+
   - name: only the handlers run
     interval: 15s
     input_series:
