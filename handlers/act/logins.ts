@@ -115,7 +115,11 @@ export const refuse = async ({ link }: LinkedLogin, hashes: readonly string[]): 
 /**
  * Sets the password with which a server logs in to other servers. A Redis keeps its connections. A sentinel reconnects.
  */
-export async function use({ link, part }: LinkedLogin, password: string, masterName: string): Promise<void> {
+export async function use(
+  { link, part }: Pick<LinkedLogin, "link" | "part">,
+  password: string,
+  masterName: string,
+): Promise<void> {
   if (part === "redis") {
     await link.call(["CONFIG", "SET", "masterauth", password]);
     return;

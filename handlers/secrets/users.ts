@@ -9,6 +9,7 @@ import type { Plan } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Users } from "../../model/users.ts";
 import { messageOf } from "../act/context.ts";
+import { use } from "../act/logins.ts";
 import { setUsers, type UsersStep } from "../act/users.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -46,6 +47,8 @@ export class GroupUsers {
   #done = new WeakMap<Link, Done>();
   /** the last set of users that redis-ha gave to every server of the group */
   #last: Users | undefined;
+  /** the pods, by UID, whose sentinel may have been refused by a server that did not have redis-ha's user yet */
+  #mustLogInAgain = new Set<string>();
   readonly #task = new BackgroundTask();
 
   constructor(options: GroupOptions, notifier: GroupNotifier, secret: SystemSecret) {
@@ -80,6 +83,7 @@ export class GroupUsers {
   }
 
   async #giveAll(pods: readonly PodFact[], links: GroupLinks, { users, settled, outsiders }: Wanted): Promise<void> {
+    const separate = pods.filter(({ settings }) => settings.users !== undefined);
     const steps = pods.flatMap((pod) =>
       (["redis", "sentinel"] as const).map(async (part) => {
         const link = part === "redis" ? links.redisLink(pod.uid) : links.sentinelLink(pod.uid);
@@ -89,11 +93,26 @@ export class GroupUsers {
         if (!isDue(done, users, link, settled)) return done?.users === users;
         const passwords = this.#secret.logins.map(({ password }) => password);
         const startedSeparate = pod.settings.users !== undefined;
-        return await this.#give(link, pod.name, { part, startedSeparate, users, passwords, setsMasterUser: !outsiders });
+        const lackedUsers = !startedSeparate && (done?.users !== users || mayHaveRestarted(link, done));
+        const isGiven = await this.#give(link, pod.name, { part, startedSeparate, users, passwords, setsMasterUser: !outsiders });
+        if (isGiven && lackedUsers) this.#mustLogInAgain = new Set(separate.map(({ uid }) => uid));
+        return isGiven;
       }),
     );
     const done = await Promise.all(steps);
     this.#finish(users, !done.includes(false));
+    await this.#logInAgain(links);
+  }
+
+  /** A sentinel never repeats a refused login by itself, and would report that server as down for good. */
+  async #logInAgain(links: GroupLinks): Promise<void> {
+    const logins = [...this.#mustLogInAgain].map(async (uid) => {
+      const link = links.sentinelLink(uid);
+      if (link?.state !== "up" || links.own === undefined) return;
+      await use({ link, part: "sentinel" }, links.own.password, links.masterName);
+      this.#mustLogInAgain.delete(uid);
+    });
+    await Promise.all(logins);
   }
 
   async #give(link: Link, pod: string, step: UsersStep): Promise<boolean> {
@@ -114,11 +133,13 @@ export class GroupUsers {
   }
 }
 
+/** The connection is newer than the last attempt, so the server may have restarted and lost its users. */
+const mayHaveRestarted = (link: Link, done: Done): boolean => link.forMs <= steadyNow() - done.at;
+
 function isDue(done: Done | undefined, users: Users, link: Link, settled: boolean): boolean {
   if (done === undefined) return true;
   const since = steadyNow() - done.at;
-  // The connection is newer than the last attempt, so the server may have restarted and lost its users.
-  if (link.forMs <= since) return true;
+  if (mayHaveRestarted(link, done)) return true;
   if (done.users === undefined || !settled) return since > AGAIN_MS || (done.users !== undefined && done.users !== users);
   return done.users !== users;
 }

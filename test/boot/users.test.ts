@@ -245,6 +245,33 @@ test.concurrent("pods with shared and with separate users fail over without redi
   }
 }, 300_000);
 
+test.concurrent("sentinels log in again when a pod with shared users gets their user late", async () => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 8.0"));
+  const shared = await sandbox.pod("0");
+  const pods = [shared, await sandbox.pod("1"), await sandbox.pod("2")];
+  await sandbox.publish(pods);
+  const handlers = await Handlers.make(pods, PASSWORD);
+  const loggedIn = async () => {
+    const clients = (await shared.call("client", "list")).join("\n").split("\n");
+    return clients.filter((line) => /name=sentinel-\w+-cmd /.test(line) && line.includes(` user=${USER.system} `)).length === 2;
+  };
+  try {
+    for (const pod of pods.slice(1)) handlers.separate.add(pod);
+    for (const pod of pods) await start(handlers, pod);
+    await until("both logins", loggedIn, 60_000);
+    handlers.stop();
+    await shared.call("acl", "log", "reset");
+    await shared.call("acl", "deluser", USER.system);
+    await until("a refused login", async () => (await shared.call("acl", "log")).includes(USER.system), 60_000);
+    handlers.start();
+    await until("both logins again", loggedIn, 60_000);
+    await whole(handlers);
+  } finally {
+    await handlers.close();
+    await sandbox.close();
+  }
+});
+
 test.concurrent("a plain Redis with data becomes a group with separate users, and the group a plain Redis again", async () => {
   const binary = await serverBinary("redis 7.0");
   const sandbox = await Sandbox.make(binary);
