@@ -232,7 +232,10 @@ tests:
     interval: 15s
     input_series:
       - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="cache",reason="WritesAtReplica"}', values: "1x60" }
-      - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="carts",reason="WritesAtReplica"}', values: "1x2 stale" }
+      - {
+          series: 'redis_ha_group_warning{pod="one",namespace="shop",group="carts",reason="WritesAtReplica"}',
+          values: "1x2 stale",
+        }
     alert_rule_test:
       - { eval_time: 45s, alertname: RedisHaWritesAtReplica, exp_alerts: [] }
       - eval_time: 2m
