@@ -1,5 +1,5 @@
-/** The results of `bench:size` as a table for each size. */
-import { circumstances, table } from "../../scripts/markdown.ts";
+/** The results of `bench:size` as two tables for each size. */
+import { circumstances, splitTable } from "../../scripts/markdown.ts";
 import type { KindName } from "../throughput/setups.ts";
 import { STEPS } from "./steps.ts";
 import type { Work } from "./work.ts";
@@ -25,6 +25,8 @@ export interface Results {
 }
 
 const HEAD = ["step", "set-up", "whole after", "longest gap", "lost", "forks", "copies", "loads", "own load", "before start"];
+const TIMES = ["step", "set-up", "whole after", "longest gap", "lost"];
+const WORK = ["step", "set-up", "forks", "copies", "loads", "own load", "before start"];
 
 const seconds = (ms: number): string => (ms === 0 ? "" : `${(ms / 1000).toFixed(1)} s`);
 
@@ -39,7 +41,8 @@ export function resultsText({ about, samples }: Results): string {
     const rows = Object.entries(STEPS).flatMap(([name, { what }]) =>
       ofSize.filter(({ step }) => step === name).map((sample, at) => rowOf(sample, at === 0 ? what : "")),
     );
-    return `${megabytes.toLocaleString("en-US")} MB:\n\n${table(HEAD, rows)}`;
+    const size = `${megabytes.toLocaleString("en-US")} MB`;
+    return splitTable(HEAD, rows, { [`Times with ${size}`]: TIMES, [`Work with ${size}`]: WORK });
   });
   return [...tables, circumstances(about)].join("\n\n");
 }
