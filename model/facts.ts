@@ -334,6 +334,8 @@ export interface OutsiderFact extends ServerMemory {
   readonly redis: RedisFact;
   /** absent if the pod has very many */
   readonly labels?: Readonly<Record<string, string>>;
+  /** the server's container, if the pod has several; only for advice */
+  readonly container?: string;
   /** it accepts commands without a password */
   readonly open: boolean;
   /** it has refused plaintext, so `redis` is the result of a connection with the group's certificate */

@@ -2,9 +2,11 @@
  * Answers a request to the subresource `scale`, as from `kubectl scale` or an autoscaler. Such a request has only the
  * number of pods, so the server reads the workload first. Pure.
  */
+
+import { ADVICE } from "../model/advice/catalogue.ts";
+import { workloadNamed } from "../model/advice/kubectl.ts";
 import { pendingReplicas } from "../model/growth.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, handlersName, MANAGED_BY, SCALE_ROLE } from "../model/names.ts";
-import { shell } from "../model/shell.ts";
 import { asNumber, asObject, asString, at, field, type JsonObject, objects } from "./json.ts";
 import type { Operation } from "./pod/patch.ts";
 import type { InjectResult } from "./pod/pod.ts";
@@ -64,7 +66,7 @@ function belowAnnotation(annotated: number | undefined, replicas: number): strin
 
 /** Applies the rules for an update of the workload. Fewer pods, or a single one, are allowed unless a copy needs them. */
 function errorsOf(stored: JsonObject, workload: WorkloadFacts, replicas: number, context: InjectContext): readonly string[] {
-  const wait = shell`kubectl -n ${context.namespace} rollout status ${workload.kind.toLowerCase()} ${workload.name}`;
+  const wait = ADVICE.watchRollOut(workloadNamed(context.namespace, workload)).text;
   if (replicas > 0 && replicas < podsForCopy(workload))
     return [
       `spec.replicas: Kubernetes would replace the pod with the data before it is copied. Scale again after: ${wait}. To undo the annotation instead, see docs/adoption.md, "Limits"`,

@@ -1,5 +1,4 @@
-/** Asks the API server whether the ServiceAccount of the handlers has the rights that every group needs. */
-import { grantCommand } from "../../handlers/group/missing-rights.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { HANDLERS_ACCOUNT, handlersAccount } from "../../model/names.ts";
 import { hasOnlyNamedSecrets } from "../install/named-secrets.ts";
 import type { Target } from "../target.ts";
@@ -78,7 +77,7 @@ async function wideRights(target: Target): Promise<RightSeen[]> {
  */
 function withMend(seen: readonly RightSeen[], namespace: string, system: string): readonly RightSeen[] {
   if (seen.some(({ allowed }) => allowed)) return seen;
-  return seen.map((right) => ({ ...right, mend: grantCommand(namespace, system) }));
+  return seen.map((right) => ({ ...right, mend: ADVICE.grantNamespace(namespace, system).text }));
 }
 
 async function ask(

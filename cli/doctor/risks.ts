@@ -141,7 +141,7 @@ function sharedClaim({ name, redis }: GroupPods): Finding[] {
   const shared = claims.find((claim, index) => claims.indexOf(claim) < index);
   if (shared === undefined) return [];
   const message = `several pods of ${name} use the PersistentVolumeClaim ${shared}, and can overwrite each other's files`;
-  return [finding("warning", "data", message, ADVICE.useClaimTemplates())];
+  return [finding("warning", "data", message, ADVICE.addVolumes())];
 }
 
 function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {

@@ -4,15 +4,8 @@
  * and the chart from this file.
  */
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import {
-  GROUPS_ROLE,
-  HANDLERS_ACCOUNT,
-  handlersAccount,
-  LABEL,
-  OWN_LABELS,
-  POD_SECURITY,
-  SYSTEM_NAMESPACE,
-} from "../../model/names.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { HANDLERS_ACCOUNT, handlersAccount, LABEL, OWN_LABELS, POD_SECURITY, SYSTEM_NAMESPACE } from "../../model/names.ts";
 
 type Webhook = NonNullable<MutatingWebhookConfiguration["webhooks"]>[number];
 
@@ -36,7 +29,7 @@ export const POD_SECURITY_RULE: NamespaceRule = {
   label: { key: POD_SECURITY.label, operator: "In", values: [...POD_SECURITY.levels] },
   message:
     "redis-ha runs groups only in namespaces that enforce the Pod Security standard baseline or restricted. " +
-    `An administrator can enforce it: kubectl label namespace NAMESPACE ${POD_SECURITY.label}=baseline --overwrite`,
+    `An administrator can enforce it: ${ADVICE.enforcePodSecurity("NAMESPACE").commands[0]}`,
 };
 
 /**
@@ -54,8 +47,7 @@ export const CHOSEN_RULE: NamespaceRule = {
   message:
     "redis-ha runs groups only in chosen namespaces. On a shared cluster, these should also be dedicated namespaces. " +
     "If namespaces have separate handlers, see docs/tenants.md. Otherwise an administrator can choose this one: " +
-    `kubectl -n NAMESPACE create rolebinding redis-ha --clusterrole=${GROUPS_ROLE} ` +
-    `--serviceaccount=${SYSTEM_NAMESPACE}:${HANDLERS_ACCOUNT}`,
+    ADVICE.grantNamespace("NAMESPACE", SYSTEM_NAMESPACE).text,
 };
 
 export const NAMESPACE_RULES: readonly NamespaceRule[] = [CHOSEN_RULE, POD_SECURITY_RULE];

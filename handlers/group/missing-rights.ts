@@ -1,18 +1,10 @@
 /** Says which right redis-ha lacks in a group's namespace, and the command that grants it. */
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
-import {
-  GROUPS_ROLE,
-  HANDLERS_ACCOUNT,
-  handlersAccount,
-  passwordCopyName,
-  passwordKeyName,
-  secretName,
-  systemSecretName,
-} from "../../model/names.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { handlersAccount, passwordCopyName, passwordKeyName, secretName, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 
@@ -29,20 +21,12 @@ export function missingRight(error: unknown, options: GroupOptions): Notice | un
   if (secret !== undefined) return missingSecretRight(secret, options);
   const { namespace } = options.group;
   const [, verb = "", resource = ""] = / cannot (\w+) resource "([\w/]+)"/.exec(error.message) ?? [];
-  const command = options.handlersFor === undefined ? grantCommand(namespace, options.handlersNamespace) : INSTALL_AGAIN;
+  const command =
+    options.handlersFor === undefined ? ADVICE.grantNamespace(namespace, options.handlersNamespace).text : INSTALL_AGAIN;
   return {
     reason: REASON.RightsMissing,
     message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${command}`,
   };
-}
-
-/** The command that gives redis-ha the rights for groups in this namespace. */
-export function grantCommand(namespace: string, handlersNamespace: string): string {
-  const [create, account] = [
-    shell`kubectl -n ${namespace} create rolebinding redis-ha`,
-    shell`--serviceaccount=${handlersNamespace}:${HANDLERS_ACCOUNT}`,
-  ];
-  return `${create} --clusterrole=${GROUPS_ROLE} ${account}`;
 }
 
 /** Returns the name of the Secret or ConfigMap that redis-ha was forbidden to read, or undefined for any other error. */
@@ -62,19 +46,11 @@ function missingSecretRight(refused: string, { group, source, handlersNamespace,
   const ofUser = [auth.kind === "secret" ? auth.name : undefined, tlsSecret];
   const names = new Set([...generated, ...ofUser.filter((name) => name !== undefined), refused]);
   const account = handlersAccount(handlersFor);
-  const [create, role] = [shell`kubectl -n ${namespace} create`, `${account}.${refused}`];
   const isCopied = auth.kind === "container";
   const verbs = refused === passwordCopyName(cluster) ? "get,patch" : "get";
   const resources = isCopied && verbs === "get" ? "secrets,configmaps" : "secrets";
-  const command = [
-    create,
-    shell`role ${role}`,
-    `--verb=${verbs} --resource=${resources}`,
-    ...[...names].map((name) => shell`--resource-name=${name}`),
-    "&&",
-    create,
-    shell`rolebinding ${role} --role=${role} --serviceaccount=${handlersNamespace}:${account}`,
-  ].join(" ");
+  const role = { name: `${account}.${refused}`, verbs, resources, resourceNames: [...names] } as const;
+  const command = ADVICE.grantSecrets(namespace, role, `${handlersNamespace}:${account}`).text;
   return {
     reason: REASON.RightsMissing,
     message: `redis-ha has no right to read Secret ${isCopied ? "or ConfigMap " : ""}${refused}. An administrator can grant it: ${command}`,

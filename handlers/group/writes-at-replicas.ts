@@ -40,7 +40,7 @@ export function strayWritesMessage(group: GroupId, masterService: string, ways: 
     const names = new Set([...ways.map(({ name }) => name), replicasServiceName(group.cluster)]);
     return withHelp(
       `${what}. They use Service ${[...names].join(" or ")}, the address of a pod, or an old connection`,
-      `let them connect anew, to Service ${masterService}`,
+      ADVICE.connectAnew(masterService).text,
     );
   }
   const names = mendable.map(({ name }) => name);

@@ -11,13 +11,14 @@ import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
 import type { Deployment, EndpointSlice, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { Address, MasterRecord } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, PREFIX } from "../../model/names.ts";
 import { originalOf as originalClaim } from "../../model/pool.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { Logger } from "../../report/log.ts";
@@ -266,7 +267,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const outsiders = await findOutsiders(namespace, selector, former);
     if (outsiders.length === 0) return;
     if (outsiders.length > 1 && originalServiceOf(service).selector === undefined) {
-      const scale = shell`kubectl -n ${namespace} scale ${owner.kind.toLowerCase()} ${owner.name} --replicas=1`;
+      const scale = ADVICE.scale(workloadNamed(namespace, owner), 1).text;
       const message = `Service ${name} leads nowhere, because the pods of ${owner.kind} ${owner.name} are separate masters without redis-ha. To keep one of them: ${scale}`;
       return withhold(service, REASON.ServiceUnusable, message);
     }
@@ -302,11 +303,10 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
       await recordReturn(kube, namespace, original);
       return true;
     }
-    const kubectl = shell`kubectl -n ${namespace}`;
+    const goOn = ADVICE.returnToNewerData({ namespace, kind: "deployment", name: deployment }, cluster);
     const message =
       `Deployment ${deployment} runs without redis-ha on the claim ${original}, but ${record.current[0]} has newer data, so the Service leads nowhere. ` +
-      `To go on with the newer data: ${kubectl} ${shell`annotate deployment ${deployment} ${`${LABEL.cluster}=${cluster}`}`} ; ` +
-      `to give it up: ${kubectl} delete pvc ${record.current.join(" ")}`;
+      `${goOn.text} ; ${ADVICE.giveUpNewerData(namespace, record.current).text}`;
     withhold(service, REASON.ClaimUnavailable, message);
     return false;
   }

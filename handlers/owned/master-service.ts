@@ -3,10 +3,10 @@
  * effects. redis-ha never writes to the Service of another group or application.
  */
 import type { Service } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { shell } from "../../model/shell.ts";
 import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
 import { MAX_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
@@ -68,8 +68,7 @@ export function lacksConsent(asked: Asked): string | undefined {
   if (consents(asked)) return undefined;
   const { group, service } = asked;
   const name = service.metadata?.name ?? "";
-  const command = shell`kubectl -n ${group.namespace} annotate service ${name} ${`${ANNOTATION.cluster}=${group.cluster}`} --overwrite`;
-  return `another application may use it, since it does not name the group; to give it to the group, run: ${command}. Else ${otherRemedy(asked)}`;
+  return `another application may use it, since it does not name the group; ${ADVICE.giveServiceToGroup(group, name).text}. Else ${otherRemedy(asked)}`;
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { serverOf } from "../../model/advice/servers.ts";
 import { hasCaughtUp } from "../../model/caught-up.ts";
 import { dataState, hasCopy } from "../../model/data-state.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact, OutsiderFact, RedisUp } from "../../model/facts.ts";
@@ -20,11 +21,10 @@ import {
   sameAddress,
   sentinelMembers,
 } from "../../model/members.ts";
-import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { ANNOTATION } from "../../model/names.ts";
 import { plural } from "../../model/plural.ts";
 import { isSibling } from "../../model/pool.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { areOfOneStatefulSet } from "../../model/stateful-set.ts";
 import { LAG } from "../../model/timing.ts";
@@ -186,7 +186,7 @@ function wasReplica(facts: GroupFacts, { member, redis }: RedisMember, source: O
 /** Asks the user which data to keep, because pods of a StatefulSet are masters with different data. */
 function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readonly OutsiderFact[]): Step {
   const { ip, port } = first.address;
-  const commands = rivals.map(({ pod }) => ADVICE.followOtherSource(facts.group.namespace, pod, ip, port).text);
+  const commands = rivals.map(({ pod }) => ADVICE.followOtherSource(serverOf(facts, pod), ip, port).text);
   return waiting(
     REASON.Adopting,
     `${listed([first, ...rivals].map(({ pod }) => pod))} run without redis-ha and have different data, but a group has one master. ` +
@@ -310,14 +310,10 @@ const hasTakenOver = ({ masterService }: GroupFacts, plain: RedisUp, old: RedisU
 
 /** Asks the user which data to keep, because the outsider and pods of the group have different data. */
 function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly RedisMember[]): Step {
-  const { namespace, cluster } = facts.group;
-  const siblings = knownPool(facts)?.siblings.map((name) => shell`${name}`) ?? [];
-  const remove = shell`kubectl -n ${namespace} delete`;
-  const commands = `: ${remove} pvc ${siblings.join(" ")} --wait=false; ${remove} pods -l ${shell`${`${LABEL.cluster}=${cluster}`}`}`;
   const step = waiting(
     REASON.Adopting,
     `${source.pod}, which runs without redis-ha, and ${listed(own.map(({ member }) => member.pod.name))} have different data. ` +
-      `To keep the data of ${source.pod}, delete the pods of the group and their data${siblings.length > 0 ? commands : ""}. ` +
+      `${ADVICE.keepPlainData(facts.group, source.pod, knownPool(facts)?.siblings ?? []).text}. ` +
       `To keep the data of a pod of the group, run: ${toChoose(facts)}`,
   );
   // An interrupted adoption can leave a pod of the group as a second master. Demote that pod, but only if every

@@ -1,11 +1,12 @@
 /** Turns the comparison of two servers (compare-servers.ts) into the steps of an adoption or a release. */
 import { printableName } from "../../model/acl-users.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { serverOf } from "../../model/advice/servers.ts";
 import { configurationLine } from "../../model/carried.ts";
 import type { ComparisonResult, Difference } from "../../model/comparison.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { CarryOverAction, ComparedServer } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { IMMUTABLE } from "./compare-servers.ts";
 import { type Step, waiting } from "./policy.ts";
@@ -55,15 +56,14 @@ interface Compared {
 }
 
 /** Says how to mend the obstacles that the manifest can mend, or else the first one. */
-function mend({ group }: GroupFacts, compared: Compared, obstacles: readonly Difference[]): string {
+function mend(facts: GroupFacts, compared: Compared, obstacles: readonly Difference[]): string {
   const { from, to, result } = compared;
-  const onOld = shell`kubectl -n ${group.namespace} exec ${from.name} -- redis-cli`;
+  const old = serverOf(facts, from.name);
   const ofStart = obstacles.filter((one) => one.kind === "module" || (one.kind === "setting" && !isRefusedValue(one)));
   const [first] = obstacles;
   if (ofStart.length === 0 && first?.kind === "setting")
-    return `The new server says: ${first.refusal}. To go on with its value, run: ${onOld} ${shell`config set ${first.name}`} ${valueWord(first.next)}`;
-  if (ofStart.length === 0)
-    return `Take out of that user's rules what the new server does not know. To give the user up instead, run: ${onOld} ${shell`acl deluser ${first?.name ?? ""}`}`;
+    return `The new server says: ${first.refusal}. ${ADVICE.acceptNewValue(old, first.name, first.next).text}`;
+  if (ofStart.length === 0) return ADVICE.giveUpUser(old, first?.name ?? "").text;
   const options = ofStart.map((one): readonly string[] => {
     if (one.kind === "module") return ["loadmodule", one.load[0] ?? "PATH", ...(hasArguments(one) ? ["ARGUMENTS"] : [])];
     return [one.name, ...(one.kind === "setting" ? one.old.split(" ") : [])];
@@ -74,9 +74,9 @@ function mend({ group }: GroupFacts, compared: Compared, obstacles: readonly Dif
     result.start?.words === "command" ? "" : "redis-ha cannot run an image's own ENTRYPOINT and CMD, which may have set that. ";
   const lines = options.map(([name = "", ...values]) => configurationLine(name, values.join(" ")));
   const byHand = `${cause}Add to the server's configuration in your manifest: ${lines.join("; ")}`;
-  if (ofStart.some(hasArguments)) return `${byHand}. To see the ARGUMENTS, run: ${onOld} module list`;
-  const command = patchCommand(group.namespace, to.name, result, options);
-  return command === undefined ? byHand : `${cause}Add these arguments to your manifest, or run: ${command}`;
+  if (ofStart.some(hasArguments)) return `${byHand}. To see the ARGUMENTS, run: ${ADVICE.listModules(old).text}`;
+  const byPatch = adviceToPatch(facts.group.namespace, to.name, result, options);
+  return byPatch === undefined ? byHand : `${cause}${byPatch}`;
 }
 
 /** Whether this is a module that was loaded with arguments. They may contain a password, so no message shows them. */
@@ -85,10 +85,8 @@ const hasArguments = (difference: Difference): boolean => difference.kind === "m
 /** Whether the server can change this setting at run time, and has refused only its value. */
 const isRefusedValue = ({ refusal }: Difference): boolean => refusal !== undefined && !IMMUTABLE.test(refusal);
 
-const valueWord = (value: string): string => (/^[\w .-]*$/.test(value) && !/^\S+$/.test(value) ? `"${value}"` : shell`${value}`);
-
-/** The command that adds the options to the workload's `args`. Undefined if the user's `command` may not pass them on. */
-function patchCommand(
+/** Says how to add the options to the workload's `args`. Undefined if the user's `command` may not pass them on. */
+function adviceToPatch(
   namespace: string,
   pod: string,
   { start, lostFile }: ComparisonResult,
@@ -105,11 +103,6 @@ function patchCommand(
   ];
   const args = lostFile === undefined ? words : [lostFile, ...words];
   const replaced = { spec: { template: { spec: { containers: [{ name: container.name, args }] } } } };
-  const patch =
-    start.words === "args" ? shell`--type=json -p ${JSON.stringify(appended)}` : shell`-p ${JSON.stringify(replaced)}`;
-  if (patch.endsWith("INVALID")) return undefined;
-  const kubectl = shell`kubectl -n ${namespace}`;
-  // A StatefulSet does not replace a pod that is not Ready.
-  const replace = workload.kind === "statefulset" ? ` && ${kubectl} ${shell`delete pod ${pod}`}` : "";
-  return `${kubectl} ${shell`patch ${workload.kind} ${workload.name}`} ${patch}${replace}`;
+  const { text } = ADVICE.addArguments({ ...workload, namespace }, start.words === "args" ? appended : replaced, pod);
+  return text.includes("-p INVALID") ? undefined : text;
 }

@@ -1,9 +1,10 @@
 /** Reports servers that were killed and pods that were evicted, with the kubelet's reason. Plans no actions. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type ExplainedKill, type Kill, type Obstacle, withHelp } from "../../model/causes.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { CAUSES } from "../../model/timing.ts";
 import { NOTHING, type Policy } from "./policy.ts";
@@ -93,10 +94,9 @@ function explain(kill: Kill, pod: PodFact, facts: GroupFacts): ExplainedKill {
   }
   if (typeof event === "object" && event.reason === "Killing")
     return { said: `${said}: ${event.message}`, help: helpFor(event, pod, namespace), byProbe: true };
-  const log = shell`kubectl -n ${namespace} logs ${pod.name} -c ${container} --previous`;
-  if (exitCode === 0) return { said, help: `find the client that sent SHUTDOWN, or the probe that failed: ${log}` };
+  if (exitCode === 0) return { said, help: ADVICE.findWhoStopped(namespace, pod.name, container).text };
   if (exitCode === 255) return { said, help: "find out why the node or its container runtime restarted" };
-  if (exitCode !== 137) return { said, help: `correct what its log names: ${log}` };
+  if (exitCode !== 137) return { said, help: ADVICE.readLastLog(namespace, pod.name, container).text };
   // Some runtimes miss the kernel's report, and give the reason Error for a lack of memory.
   const limit = pod.memoryLimit === undefined ? "the node's memory" : `the memory limit of ${mebibytes(pod.memoryLimit)}`;
   return { said, help: `if nobody killed it on purpose, compare its use with ${limit}, and set maxmemory to half of that` };

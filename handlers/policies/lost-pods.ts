@@ -2,6 +2,8 @@
  * Writes off a pod that is being deleted on a lost node. Kubernetes keeps such a pod until the node returns, and its dead
  * vote would count in every election (docs/design/partitions.md).
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { usesHello } from "../../model/announcement.ts";
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { isSilent } from "../../model/lost-pods.ts";
@@ -17,7 +19,6 @@ import {
 import { LOST_SLOT } from "../../model/names.ts";
 import type { Action, Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "./policy.ts";
 
@@ -76,13 +77,9 @@ const notCounted = (lost: readonly MemberFact[]): Notice => ({
 function notReplaced({ group }: GroupFacts, blocking: readonly MemberFact[]): Notice {
   const [name = ""] = blocking.map(({ pod }) => pod.name).sort();
   const { node = "", volume } = blocking.find(({ pod }) => pod.name === name)?.pod ?? {};
-  const inside = shell`kubectl -n ${group.namespace} delete`;
-  const local =
-    volume === undefined
-      ? ""
-      : `. If its volume was lost with the node, first run: ${inside} ${shell`pvc ${volume}`} --wait=false`;
+  const local = volume === undefined ? "" : `. ${ADVICE.deleteLostClaim(group.namespace, volume).text}`;
   return {
     reason: REASON.PodNotReplaced,
-    message: `a StatefulSet does not replace ${places(blocking)}. If ${node} is off, run: ${inside} ${shell`pod ${name}`} --force${local}`,
+    message: `a StatefulSet does not replace ${places(blocking)}. If ${node} is off, run: ${ADVICE.forceDeletePod(group.namespace, name).text}${local}`,
   };
 }

@@ -1,11 +1,13 @@
 /** Reports what other programs do to the group: they scale it down, or replicate from it. Undoes nothing. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/causes.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import type { UnstartedVolume, WorkloadScale } from "../../model/other-controllers.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
@@ -39,8 +41,8 @@ function whoScaled({ kind, name, replicas, scaledBy = "kubectl scale" }: Workloa
   return `${who} has scaled ${kind} ${name} to ${replicas}`;
 }
 
-const toScale = ({ group }: GroupFacts, { kind, name }: WorkloadScale, replicas: number): string =>
-  shell`kubectl -n ${group.namespace} scale ${kind.toLowerCase()} ${name} --replicas=${String(replicas)}`;
+const toScale = ({ group }: GroupFacts, workload: WorkloadScale, replicas: number): string =>
+  ADVICE.scale(workloadNamed(group.namespace, workload), replicas).text;
 
 function foreignReplica({ foreignReplicas = [], masterService, settings }: GroupFacts): Notice | undefined {
   if (foreignReplicas.length === 0 || masterService === undefined) return undefined;

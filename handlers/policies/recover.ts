@@ -133,10 +133,17 @@ function waitForClaim({ facts, memory }: Context, up: readonly RedisMember[]): S
   return waiting(REASON.WaitingForLastMaster, message, up.flatMap(readyWhileWaiting));
 }
 
-/** A server that restarts to load its files counts like one that loads them: they may be newer than the last master's snapshot. */
+/**
+ * A server that restarts to load its files counts like one that loads them: they may be newer than the last master's snapshot.
+ * It gets `recovery-wait` from its own end too, because the long load of another server may have used up that of the group.
+ */
 function waitForRestart({ facts, memory }: Context, up: readonly RedisMember[], record: MasterRecord): Step | undefined {
-  const restarting = redisMembers(facts).filter(isRestartingToLoad);
-  if (restarting.length === 0 || couldChooseForMs(facts, memory) >= facts.settings.recoveryWaitMs) return undefined;
+  const waitedMs = ({ redis }: MemberFact): number =>
+    Math.min(couldChooseForMs(facts, memory), redis?.state === "refused" ? redis.forMs : 0);
+  const restarting = redisMembers(facts).filter(
+    (one) => isRestartingToLoad(one) && waitedMs(one) < facts.settings.recoveryWaitMs,
+  );
+  if (restarting.length === 0) return undefined;
   const winsAnyway = (one: RedisMember): boolean =>
     one.redis.keys > 0 && one.redis.report?.appendonly === true && hasLastMastersFiles(one, unlessReplaced(facts, record));
   if (up.some(winsAnyway)) return undefined;

@@ -149,10 +149,13 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | 
     const { container, reason } = obstacle;
     const all =
       typeof event === "object" ? { ...event, ...(hasRun(obstacle) && container !== undefined ? { container } : {}) } : obstacle;
+    const help = helpFor(all, pod, namespace);
+    // A server that has run may have the only data.
+    const mayBeKept = pod.ofStatefulSet === true && !pod.started;
     return {
       kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
       words: wordsOf(all),
-      help: helpFor(all, pod, namespace),
+      help: mayBeKept ? `${help}. ${ADVICE.replaceWaitingPod(namespace, pod.name).text}` : help,
     };
   }
   const isSilent = redis === undefined || (pod.hasSentinel && member.sentinel?.state !== "up");

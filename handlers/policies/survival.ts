@@ -112,7 +112,8 @@ function ownRisks(facts: GroupFacts, layout: Layout): Risk[] {
     const [name, ...others] = own[kind].nodes;
     if (name === undefined || others.some((node) => node !== name)) return [];
     const message = `redis-ha runs its ${kind} only on node ${name}: if it is lost, ${WITHOUT[kind]} until a new pod runs`;
-    if (others.length === 0) return [{ kind, name, level: "info", message, help: ADVICE.runTwoOwnReplicas().text }];
+    if (others.length === 0)
+      return [{ kind, name, level: "info", message, help: ADVICE.scaleOwnDeployment(own.namespace, own[kind].deployment).text }];
     const help = ADVICE.spreadOwnPods(own.namespace, own[kind].deployment).text;
     return [{ kind, name, level: count >= ENOUGH ? "warning" : "info", message, help }];
   });

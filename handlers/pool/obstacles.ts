@@ -1,9 +1,9 @@
 /** Says why a pool gets no sibling, and what a person can do. Pure. */
 
 import type { Pod } from "../../kube/types.ts";
-import { ANNOTATION, POOL } from "../../model/names.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { POOL } from "../../model/names.ts";
 import { isInline, siblingsOf } from "../../model/pool.ts";
-import { shell } from "../../model/shell.ts";
 import { currentClaims, deploymentName, type PoolState } from "./state.ts";
 import { folderConflicts } from "./volumes.ts";
 
@@ -25,12 +25,12 @@ export function poolObstacleOf(state: PoolState): string | undefined {
 export function noClaimMessage({ poolPods }: PoolState, member: Pod, why: string): string {
   const { namespace = "", annotations = {} } = member.metadata ?? {};
   const volume = member.spec?.volumes?.find((one) => one.persistentVolumeClaim?.claimName === annotations[POOL.claim]);
-  const annotate = shell`kubectl -n ${namespace} annotate --overwrite deployment ${deploymentName(member)}`;
+  const workload = { namespace, kind: "deployment", name: deploymentName(member) } as const;
   const servers = poolPods.filter(({ kind }) => kind !== "foreign");
   const replacesOnlyPod = servers.length === 2 && servers[0]?.owner !== servers[1]?.owner;
-  const restart = `Or stay one pod, which restarts from its files: ${annotate} ${ANNOTATION.adoption}=restart ${ANNOTATION.replicas}- ; `;
+  const restart = `${ADVICE.stayOnePod(workload).text} ; `;
   return (
     `a new pod waits for a claim of its own: ${why}. Running pods keep serving, and redis-ha goes on once that is solved. ` +
-    `${replacesOnlyPod ? restart : ""}Or keep the data only in the pods: ${annotate} ${shell`${`${ANNOTATION.emptyDir}=${volume?.name}`}`}`
+    `${replacesOnlyPod ? restart : ""}${ADVICE.doWithoutClaims(workload, volume?.name ?? "VOLUME").text}`
   );
 }

@@ -3,13 +3,15 @@
  * changes, this code first stores all passwords on the master Service (docs/design/passwords.md). Then it changes the servers step by
  * step (policies/password.ts, docs/design/passwords.md).
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { BackgroundTask } from "../../model/background-task.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";
 import type { Login } from "../../model/login.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { listed } from "../../model/short.ts";
 import { RECOVERY } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
@@ -310,7 +312,7 @@ function noticesOf(plan: PasswordPlan, options: Options): Notice[] {
   const { name, key } = placeOf(options);
   const { namespace } = options.group;
   if (plan.blockedBy.length > 0) {
-    const read = shell`kubectl -n ${namespace} get secret ${name} -o jsonpath=${`{.data.${key.replaceAll(".", "\\.")}}`} | base64 -d | sha256sum`;
+    const read = ADVICE.hashPassword(namespace, { name, key }).text;
     const message =
       `Secret ${name} has a new password, but the ACL rules of ${podsOf(plan.blockedBy)} define the user default without the new password. ` +
       `The former password stays in use. Add #HASH to the rule of the user default, and run ACL LOAD or restart the pods. HASH is the output of: ${read}`;
@@ -319,10 +321,9 @@ function noticesOf(plan: PasswordPlan, options: Options): Notice[] {
   // The next notice invites clients to use the new password. So wait until all servers accept and use that password.
   if (plan.waitingFor.length === 0 || plan.steps.length > 0) return [];
   const workloads = options.source.involved().filter(({ kind }) => kind !== "Service");
-  const commands = workloads.map((one) => shell`kubectl -n ${namespace} rollout restart ${one.kind.toLowerCase()}/${one.name}`);
   const message =
     `the group accepts the new password in Secret ${name}. The former one stays valid until all pods that were started with it have been restarted. ` +
-    `When all clients use the new password, run: ${commands.join(" && ")}`;
+    ADVICE.endFormerPassword(workloads.map((one) => workloadNamed(namespace, one))).text;
   return [{ reason: REASON.PasswordChanging, message }];
 }
 

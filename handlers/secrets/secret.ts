@@ -2,6 +2,8 @@
  * Manages the Secret that holds the group's password. Reads the Secret regularly, creates it for a new group, and
  * restores it if it is deleted while the group runs. passwords.ts carries out a change of the password.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { BackgroundTask, BackOff } from "../../model/background-task.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -9,7 +11,6 @@ import { ANNOTATION, ENV, secretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { shell } from "../../model/shell.ts";
 import { SECRETS } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
@@ -212,20 +213,12 @@ export class GroupSecret {
    */
   #halt(place: SecretPlace, problem: string, running: PodFact | undefined, exists = false): false {
     const { namespace } = this.#options.group;
-    const container = running?.settings.container === undefined ? "" : shell` -c ${running.settings.container}`;
-    // If `kubectl exec` fails, the command must not store an empty password.
-    const value =
-      running === undefined
-        ? "'PASSWORD'"
-        : `"$(${shell`kubectl -n ${namespace} exec ${running.name}`}${container} -- printenv ${ENV.password})"`;
-    const command = exists
-      ? shell`patch secret ${place.name} -p ${`{"data":{"${place.key}":"`}$(printf %s "$P" | base64 | tr -d '\\n')'"}}'`
-      : shell`create secret generic ${place.name} --from-literal=${place.key}="$P"`;
+    const holder = running && { pod: running.name, container: running.settings.container, variable: ENV.password };
     const meanwhile =
       running === undefined
         ? "no pod can start without it"
         : `redis-ha does not know the password of ${running.name}, so no master can be chosen or moved`;
-    const message = `${problem}, and ${meanwhile}; put it back with: P=${value} && ${shell`kubectl -n ${namespace}`} ${command}`;
+    const message = `${problem}, and ${meanwhile}; ${ADVICE.putPasswordBack(namespace, place, holder, exists).text}`;
     this.#halted = { reason: REASON.HaltedSecretMissing, message };
     this.#notifier.raise(this.#halted);
     return false;

@@ -2,12 +2,13 @@
  * Manages the Secret that holds the password of redis-ha's own user, for groups with `redis-ha.io/users: separate`.
  * Creates the Secret, reads it, and restores it if it was deleted.
  */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { BackgroundTask } from "../../model/background-task.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ENV, SECRET_KEY, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { SECRETS } from "../../model/timing.ts";
 import { USER } from "../../model/users.ts";
 import { messageOf } from "../act/context.ts";
@@ -100,12 +101,10 @@ export class SystemSecret {
 
   #halt({ name, settings }: PodFact): false {
     const { namespace } = this.#options.group;
-    const { name: secret, key } = this.#place;
-    const container = settings.container === undefined ? "" : shell` -c ${settings.container}`;
+    const holder = { pod: name, container: settings.container, variable: ENV.systemPassword };
     const message =
-      `Secret ${secret} is gone, and redis-ha does not know the password of ${name}, so no master can be chosen or moved; put it back with: ` +
-      `P="$(${shell`kubectl -n ${namespace} exec ${name}`}${container} -- printenv ${ENV.systemPassword})" && ` +
-      `${shell`kubectl -n ${namespace} create secret generic ${secret}`} --from-literal=${key}="$P"`;
+      `Secret ${this.#place.name} is gone, and redis-ha does not know the password of ${name}, so no master can be chosen or moved; ` +
+      ADVICE.putPasswordBack(namespace, this.#place, holder, false).text;
     this.#halted = { reason: REASON.HaltedSecretMissing, message };
     this.#notifier.raise(this.#halted);
     return false;

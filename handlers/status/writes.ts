@@ -4,6 +4,7 @@
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { type AdvisedServer, serverOf } from "../../model/advice/servers.ts";
 import { listedHasCopy } from "../../model/data-state.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
 import { isHeld, MAX_LAG } from "../../model/hold.ts";
@@ -24,6 +25,8 @@ const CLIENT_BYTES = 64 * 1024;
 
 /** The server that gets the writes. */
 interface Server {
+  /** how advice sends it a command */
+  readonly advised: AdvisedServer;
   readonly pod: string;
   readonly redis: RedisUp;
   /** whether the server has lately refused a client because of this limit */
@@ -64,7 +67,9 @@ function ofPlainRedis(facts: GroupFacts): Writes | undefined {
   if (facts.outsiders.length === 0) return onPurpose("adopting", "the server restarts as the group's first pod");
   const plain = plainMaster(facts);
   if (plain === undefined) return undefined;
-  return refusal({ ...plain, hasEnforced: () => false, unansweredMs: [] }) ?? { accepted: true };
+  return (
+    refusal({ ...plain, advised: serverOf(facts, plain.pod), hasEnforced: () => false, unansweredMs: [] }) ?? { accepted: true }
+  );
 }
 
 function masterOf(facts: GroupFacts, plan: Plan | undefined, found: FoundMaster & { kind: "confirmed" }): Server {
@@ -72,6 +77,7 @@ function masterOf(facts: GroupFacts, plan: Plan | undefined, found: FoundMaster 
   return {
     pod: found.member.pod.name,
     redis: found.redis,
+    advised: serverOf(facts, found.member.pod.name),
     hasEnforced: (limit) => facts.at - lastEnforcedAt(plan?.memory, found.redis, limit) < STATUS.refusedMs,
     unansweredMs: watching.map(({ master }) => master.unansweredMs ?? 0),
   };
@@ -94,9 +100,9 @@ function full({ pod, redis: { usage, keys }, hasEnforced }: Server): Refusal | u
   return fails("maxmemory", `the master ${pod} has reached its maxmemory of ${mebibytes(maxmemory)} (OOM)`, HELP.maxmemory);
 }
 
-const unsaved = ({ pod, redis }: Server): Refusal | undefined =>
+const unsaved = ({ pod, redis, advised }: Server): Refusal | undefined =>
   redis.cannotSave
-    ? fails("cannot-save", `the master ${pod} cannot save its data (MISCONF)`, ADVICE.makeRoomForSave().text)
+    ? fails("cannot-save", `the master ${pod} cannot save its data (MISCONF)`, ADVICE.makeRoomForSave(advised).text)
     : undefined;
 
 function fewReplicas({ pod, redis }: Server): Refusal | undefined {

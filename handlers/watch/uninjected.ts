@@ -9,10 +9,10 @@ import { trim } from "../../kube/limits/trim.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { ObjectRef, Pod } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { isJobPod } from "../../model/job-pods.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
@@ -61,7 +61,7 @@ export function uninjectedMessage(pod: Pick<Pod, "metadata">): string {
   const { name = "", namespace = "", annotations = {}, labels = {}, ownerReferences = [] } = pod.metadata ?? {};
   const cluster = annotations[ANNOTATION.cluster] ?? labels[LABEL.cluster] ?? "";
   const again = ownerReferences.some(({ controller }) => controller === true)
-    ? shell`delete the pod, and its controller creates a new one: kubectl -n ${namespace} delete pod ${name}`
+    ? `delete the pod, and its controller creates a new one: ${ADVICE.replaceUninjectedPod(namespace, name).commands[0]}`
     : "delete the pod and create it again";
   return [
     `Pod ${name} asks for the group "${cluster}", but the webhook of redis-ha did not inject it. It is not a member of the group, and its data is not replicated.`,

@@ -274,6 +274,8 @@ export function outsiderOf(pod: Pod, groupPort = REDIS_PORT, groupContainer?: st
   const ip = pod.status?.podIP;
   if (name === undefined || uid === undefined || ip === undefined || labels[LABEL.instance] !== undefined) return undefined;
   if (pod.status?.phase !== "Running" || isJobPod(pod)) return undefined;
+  const container = serverName(pod, groupPort, groupContainer);
+  const hasSeveral = (pod.spec?.containers.length ?? 0) > 1;
   return {
     pod: name,
     uid,
@@ -281,7 +283,8 @@ export function outsiderOf(pod: Pod, groupPort = REDIS_PORT, groupContainer?: st
     createdAt: creationTimestamp === undefined ? 0 : new Date(creationTimestamp).getTime(),
     terminating: deletionTimestamp !== undefined,
     hasNoSandbox: hasNoSandbox(pod),
-    ...serverMemory(pod, serverName(pod, groupPort, groupContainer)),
+    ...serverMemory(pod, container),
+    ...(hasSeveral && container !== undefined && { container }),
     ...(JSON.stringify(labels).length <= MAX_LABELS_LENGTH ? { labels } : {}),
   };
 }

@@ -33,6 +33,11 @@ export const say = (parts: TemplateStringsArray, ...values: readonly (string | n
   commands: values.flatMap((value) => (typeof value === "object" ? value.commands : [])),
 });
 
+export const joined = (parts: readonly Wording[], separator: string): Wording => ({
+  text: parts.map(({ text }) => text).join(separator),
+  commands: parts.flatMap(({ commands }) => commands),
+});
+
 export interface Piece<Facts extends unknown[]> {
   readonly effect: Effect;
   /** a plain string has no commands */

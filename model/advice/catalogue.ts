@@ -1,4 +1,6 @@
 /** The catalogue of advice: `ADVICE.NAME(facts)` returns a piece with its text and its commands. */
+
+import { ON_ADOPTION } from "./adoption.ts";
 import type { Advice, Piece } from "./advice.ts";
 import { ON_DATA } from "./data.ts";
 import { ON_INSTALLATION } from "./installation.ts";
@@ -7,6 +9,8 @@ import { ON_PODS } from "./pods.ts";
 import { ON_PROTECTION } from "./protection.ts";
 import { ON_RECOVERY } from "./recovery.ts";
 import { ON_RESOURCES } from "./resources.ts";
+import { ON_SECRETS } from "./secrets.ts";
+import { ON_SERVERS } from "./servers.ts";
 import { ON_SERVICES } from "./services.ts";
 import { ON_STATES } from "./states.ts";
 import { ON_VERSIONS } from "./versions.ts";
@@ -21,6 +25,9 @@ export const PIECES = {
   ...ON_RESOURCES,
   ...ON_PROTECTION,
   ...ON_RECOVERY,
+  ...ON_ADOPTION,
+  ...ON_SECRETS,
+  ...ON_SERVERS,
   ...ON_SERVICES,
   ...ON_VERSIONS,
   ...ON_WORKLOADS,

@@ -6,6 +6,10 @@ import type { Advice } from "./advice.ts";
 import { change, command, look, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 
+/** Whoever deletes the old workload first loses the data. */
+const TO_VOLUMES =
+  "use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml. Give it the same redis-ha.io settings, and delete the present workload only when the new pods are Ready";
+
 export const ON_DATA = {
   readArchiveRunbook: look(() => "see docs/runbooks.md under RedisHaArchiveBehind"),
   createArchiveSecret: change((namespace: string, secret: string) =>
@@ -25,7 +29,7 @@ export const ON_DATA = {
   readAboutTls: look(
     () => "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A roll-out cannot add TLS",
   ),
-  addVolumes: change(() => `give each pod a volume, as in manifests/examples/production.yaml`),
+  addVolumes: change(() => TO_VOLUMES),
   keepCarriedSettings: change(
     (options: readonly string[], lines: readonly string[]) =>
       `add to the container's args: ${options.join(", ")}   (or to its configuration file, one a line: ${lines.join("; ")})`,
@@ -39,13 +43,9 @@ export const ON_DATA = {
       say`${command(shell`kubectl -n ${namespace} describe certificate`)}   (cert-manager), or put the right files into it: docs/tls.md`,
   ),
   useOwnSecret: change(() => `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`),
-  useVolumesUnlessCache: change(
-    () => "nothing for a cache; otherwise use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml",
-  ),
-  useClaimTemplates: change(() => "use a StatefulSet with volumeClaimTemplates, as in manifests/examples/statefulset.yaml"),
+  useVolumesUnlessCache: change(() => `nothing for a cache; otherwise ${TO_VOLUMES}`),
   readAboutAddingPassword: look(
     () => 'a roll-out cannot add a password to a running group; see docs/annotations.md, "The password"',
   ),
   readAboutPasswordChange: look(() => "see docs/password.md for the next step"),
-  makeRoomForSave: change(() => "free space on its volume, or enlarge it"),
 };

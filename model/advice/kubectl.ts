@@ -18,6 +18,16 @@ export const workloadIn = (namespace: string, workload: Workload = { kind: "depl
   namespace,
 });
 
+/** For a workload that is named as in the API, with the kind `Deployment` or `StatefulSet`. */
+export const workloadNamed = (
+  namespace: string,
+  { kind, name }: { readonly kind: string; readonly name: string },
+): AdvisedWorkload => ({
+  namespace,
+  kind: kind.toLowerCase() as Workload["kind"],
+  name,
+});
+
 interface WithMetadata {
   readonly metadata?: { readonly namespace?: string; readonly name?: string; readonly annotations?: Annotations } | undefined;
 }

@@ -76,4 +76,17 @@ export const ON_PODS = {
   letReplicaCatchUp: change(() => "give the pods more CPU or network bandwidth, or write less"),
   checkNetworkAndDisks: look(() => "check the network between the pods, and the disks of both"),
   allowSnapshot: change((pod: string) => `give ${pod} free disk space, and the memory and the process for a fork`),
+  findWhoStopped: look(
+    (namespace: string, pod: string, container: string) =>
+      say`find the client that sent SHUTDOWN, or the probe that failed: ${inNamespace(namespace, shell`logs ${pod} -c ${container} --previous`)}`,
+  ),
+  replaceWaitingPod: change(
+    (namespace: string, pod: string) =>
+      say`A StatefulSet may keep this pod after you have changed its template. Then run: ${inNamespace(namespace, shell`delete pod ${pod}`)}`,
+  ),
+  readEndOfLog: look((namespace: string, pod: string) => inNamespace(namespace, shell`logs ${pod} --tail=50`)),
+  list: look((namespace: string, what: string, labels: Readonly<Record<string, string>> = {}) => {
+    const selector = Object.entries(labels).map(([key, value]) => shell`${key}=${value}`);
+    return inNamespace(namespace, "get", what, ...(selector.length === 0 ? [] : ["-l", selector.join()]));
+  }),
 };

@@ -24,13 +24,14 @@ export const ON_RECOVERY = {
     const [pods, choice] = [`${LABEL.cluster}=${cluster}`, `${ANNOTATION.adoption}=start-empty`];
     return say`To give up that data, run: ${inNamespace(namespace, shell`annotate --overwrite pods -l ${pods} ${choice}`)}`;
   }),
-  followOtherSource: change((namespace: string, pod: string, ip: string, port: number) =>
-    inNamespace(namespace, shell`exec ${pod} -- redis-cli replicaof ${ip} ${port}`),
-  ),
   requestRestore: change((namespace: string, service: string, value: string) =>
     inNamespace(namespace, shell`annotate service ${service} ${REQUEST.restore}=${value}`),
   ),
   requestOnMasterService: change((namespace: string, service: string, request: string) =>
     inNamespace(namespace, shell`annotate service ${service} ${request}`),
+  ),
+  deleteLostClaim: change(
+    (namespace: string, claim: string) =>
+      say`If its volume was lost with the node, first run: ${inNamespace(namespace, shell`delete pvc ${claim} --wait=false`)}`,
   ),
 };

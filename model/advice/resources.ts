@@ -1,10 +1,11 @@
 /** Advice about memory, CPU and the limits of a server. */
 
+import type { Resize } from "../copies.ts";
 import { ANNOTATION } from "../names.ts";
 import { MIB, mebibytes } from "../pod-remarks.ts";
 import { shell } from "../shell.ts";
 import { change, say } from "./advice.ts";
-import { type AdvisedWorkload, onWorkload } from "./kubectl.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
 
 export const ON_RESOURCES = {
   chooseMaxmemory: change(
@@ -43,4 +44,10 @@ export const ON_RESOURCES = {
     (pod: string) =>
       `raise the limit for replicas on ${pod} (CONFIG SET client-output-buffer-limit "replica 1gb 512mb 120", if it has the memory), or enlarge the replica's volume`,
   ),
+  resizePod: change((namespace: string, pod: string, { container, withRequest }: Resize, bytes: number) => {
+    const memory = { memory: `${Math.ceil(bytes / MIB)}Mi` };
+    const resources = { limits: memory, ...(withRequest && { requests: memory }) };
+    const patch = JSON.stringify({ spec: { containers: [{ name: container, resources }] } });
+    return inNamespace(namespace, shell`patch pod ${pod} --subresource=resize -p ${patch}`);
+  }),
 };

@@ -1,6 +1,6 @@
 /** Advice about the Services through which clients reach a group. */
 import type { GroupId } from "../facts.ts";
-import { LABEL, LEADS_TO } from "../names.ts";
+import { ANNOTATION, LABEL, LEADS_TO } from "../names.ts";
 import { shell } from "../shell.ts";
 import { change, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
@@ -13,4 +13,9 @@ export const ON_SERVICES = {
     const label = inNamespace(namespace, `label service ${names} ${shell`${LABEL.cluster}=${cluster}`}`);
     return say`lead ${services.length > 1 ? "them" : "it"} to the master, and then let the clients reconnect: ${annotate} && ${label}`;
   }),
+  giveServiceToGroup: change(({ namespace, cluster }: GroupId, service: string) => {
+    const annotate = inNamespace(namespace, shell`annotate service ${service} ${`${ANNOTATION.cluster}=${cluster}`} --overwrite`);
+    return say`to give it to the group, run: ${annotate}`;
+  }),
+  connectAnew: change((service: string) => `let them connect anew, to Service ${service}`),
 };

@@ -58,7 +58,4 @@ export const ON_WORKLOADS = {
     return say`${inNamespace(namespace, "edit", ...names)}   (correct the annotations of the pod template; docs/annotations.md lists the values)`;
   }),
   removeAnnotation: change((workload: AdvisedWorkload, key: string) => setAnnotation(workload, key, null)),
-  adopt: change((workload: AdvisedWorkload, cluster: string) =>
-    onWorkload(workload, "annotate", shell`${ANNOTATION.cluster}=${cluster} ${ANNOTATION.replicas}=3`),
-  ),
 };

@@ -3,7 +3,6 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { shell } from "../../model/shell.ts";
 import { refusalOf } from "../../model/writes.ts";
 import type { GroupDetail } from "../wire.ts";
 import { grouped } from "./format.ts";
@@ -23,17 +22,17 @@ export interface Advice {
 
 const harmless = (label: string, text: string): Command => ({ label, text, risky: false });
 
-/** @param rest the rest of the command, built by `shell` */
-const kubectl = ({ namespace }: GroupDetail, rest: string): string => `${shell`kubectl -n ${namespace}`} ${rest}`;
+const list = ({ namespace }: GroupDetail, what: string, labels?: Readonly<Record<string, string>>): string =>
+  ADVICE.list(namespace, what, labels).text;
 
 const pods = (group: GroupDetail): Command =>
-  harmless("See the pods", kubectl(group, shell`get pods -o wide -l ${LABEL.cluster}=${group.cluster}`));
+  harmless("See the pods", list(group, "pods -o wide", { [LABEL.cluster]: group.cluster }));
 
 const describe = (group: GroupDetail, pod: string): Command =>
   harmless(`Describe pod ${pod}`, ADVICE.describe(group.namespace, "pod", pod).text);
 
 const logs = (group: GroupDetail, pod: string): Command =>
-  harmless(`Read the log of ${pod}`, kubectl(group, shell`logs ${pod} --tail=50`));
+  harmless(`Read the log of ${pod}`, ADVICE.readEndOfLog(group.namespace, pod).text);
 
 const promote = (group: GroupDetail, pod: string, label: string): Command => ({
   label,
@@ -70,11 +69,15 @@ export function adviceFor(group: GroupDetail): Advice[] {
 function adviceForWrites(group: GroupDetail): Advice[] {
   const { cause, help } = refusalOf(group.writes) ?? {};
   if (help === undefined || group.master === undefined) return [];
-  const onMaster = (label: string, command: string): Command =>
-    harmless(label, `${shell`redis-ha cli ${group.namespace}/${group.cluster} --`} ${command}`);
+  const onMaster = (label: string, command: string): Command => harmless(label, ADVICE.askMaster(group, command).text);
   const commands = {
     maxmemory: [onMaster("See the memory", "info memory"), onMaster("Find the largest keys", "--bigkeys")],
-    "cannot-save": [logs(group, group.master), onMaster("Save again, after there is room", "bgsave")],
+    "cannot-save": [
+      logs(group, group.master),
+      ...ADVICE.makeRoomForSave({ group, pod: group.master }).commands.map((text) =>
+        harmless("Save again, after there is room", text),
+      ),
+    ],
     maxclients: [describe(group, group.master)],
     paused: [onMaster("See the clients", "client list")],
   };
@@ -117,21 +120,21 @@ function halted(group: GroupDetail): Advice {
 function secretMissing(group: GroupDetail): Advice {
   return {
     text: "redis-ha cannot log in without the Secret. Running servers keep their password, but no server can start. Put the Secret back, as docs/runbooks.md says under HaltedSecretMissing.",
-    commands: [harmless("See the Secrets", kubectl(group, "get secrets"))],
+    commands: [harmless("See the Secrets", list(group, "secrets"))],
   };
 }
 
 function archiveRefused({ namespace, cluster }: GroupDetail): Advice {
   return {
     text: "The archive cannot be restored as asked. Choose an earlier time, as docs/runbooks.md says under HaltedArchiveRefused.",
-    commands: [harmless("See what is restorable", shell`redis-ha archive ${namespace}/${cluster} --verify`)],
+    commands: ADVICE.verifyArchive(`${namespace}/${cluster}`).commands.map((text) => harmless("See what is restorable", text)),
   };
 }
 
 function serviceMissing(group: GroupDetail): Advice {
   return {
     text: "No Service can lead clients to the master. The message names the Service and what to change.",
-    commands: [harmless("See the Services", kubectl(group, "get services -o wide"))],
+    commands: [harmless("See the Services", list(group, "services -o wide"))],
   };
 }
 
@@ -151,7 +154,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
       return [
         {
           text: "A pod or volume that may have fresher data is missing. Bring it back, or wait: redis-ha then uses the freshest data that is available. But if the last master's pod exists and does not answer, redis-ha waits without limit. Delete that pod by force if it is gone for good, or choose a master.",
-          commands: [pods(group), harmless("See the volumes", kubectl(group, "get persistentvolumeclaims"))],
+          commands: [pods(group), harmless("See the volumes", list(group, "persistentvolumeclaims"))],
         },
       ];
     case REASON.WaitingForPods:
@@ -163,7 +166,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
           commands: [
             harmless(
               "See the sentinels",
-              kubectl(group, shell`get pods -o wide -l ${LABEL.cluster}=${group.cluster},${LABEL.sentinel}=true`),
+              list(group, "pods -o wide", { [LABEL.cluster]: group.cluster, [LABEL.sentinel]: "true" }),
             ),
           ],
         },
@@ -175,7 +178,7 @@ function byReason(group: GroupDetail, reason: string): Advice[] {
           commands: [
             harmless(
               "See the EndpointSlices",
-              kubectl(group, shell`get endpointslices -l kubernetes.io/service-name=${group.service.name}`),
+              list(group, "endpointslices", { "kubernetes.io/service-name": group.service.name }),
             ),
           ],
         },

@@ -5,7 +5,7 @@ import { MINIO_IMAGE } from "../cluster/object-store.ts";
 import type { K8s } from "./k8s.ts";
 
 const [NAMESPACE, NAME, PORT, BUCKET] = ["storage", "minio", 9000, "backups"] as const;
-const [KEY_ID, SECRET_KEY] = ["test-key-id", "test-secret-key"] as const;
+export const [KEY_ID, SECRET_KEY] = ["test-key-id", "test-secret-key"] as const;
 export const STORE_SECRET = "s3-login";
 
 export const storeUrl = (path: string): string => `s3://${BUCKET}/${path}?endpoint=http://${NAME}.${NAMESPACE}:${PORT}`;

@@ -2,11 +2,14 @@
 import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { MIB } from "../../model/pod-remarks.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { Cell } from "../adoption-table.ts";
+import { follow } from "../advice/follow.ts";
 import { script } from "./lib/data.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
 import { GROUP, Plain, STEP_MS } from "./lib/plain.ts";
@@ -50,12 +53,15 @@ async function startNearlyFull(k8s: K8s, space: Space, cell: Cell, image: string
 }
 
 /** Waits for this Warning, and runs the command that it prints. */
-async function followAdvice(k8s: K8s, { namespace }: Space, plain: Plain, reason: Reason): Promise<void> {
+async function followAdvice(k8s: K8s, { namespace }: Space, reason: Reason): Promise<void> {
   const { message } = await waitForEvent(k8s, namespace, "Service", "redis", reason, {
     withinMs: STEP_MS,
     containing: "OOMKilled",
   });
-  await plain.runPrinted(message.slice(message.indexOf("kubectl ")));
+  const resizes = [...message.matchAll(/patch pod (\S+) .*?"(\d+)Mi"/g)];
+  expect(resizes, message).not.toEqual([]);
+  for (const [, pod = "", size] of resizes)
+    await follow(ADVICE.resizePod(namespace, pod, { container: "redis", withRequest: true }, Number(size) * MIB), message);
 }
 
 async function expectUnharmed(k8s: K8s, space: Space, plain: Plain): Promise<void> {
@@ -75,7 +81,7 @@ test.concurrent.for(SIZED_IMAGES)(
     await plain
       .losesNothingIn(async () => {
         expect(await plain.change("annotate", GROUP, `${ANNOTATION.replicas}=2`)).toBe("");
-        await followAdvice(k8s, space, plain, REASON.AdoptionBlocked);
+        await followAdvice(k8s, space, REASON.AdoptionBlocked);
         await plain.untilGroup(2);
       })
       .finally(stopWriting);
@@ -94,7 +100,7 @@ test.concurrent.for(FURTHER_IMAGES)(
     await plain
       .losesNothingIn(async () => {
         expect(await plain.change("scale", "--replicas=3")).toBe("");
-        await followAdvice(k8s, space, plain, REASON.CopyPostponed);
+        await followAdvice(k8s, space, REASON.CopyPostponed);
         await plain.untilGroup(3);
       })
       .finally(stopWriting);

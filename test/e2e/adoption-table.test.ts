@@ -1,14 +1,12 @@
 /**
- * Gives a running plain Redis the one annotation, while clients write through its Service. If redis-ha refuses or waits,
+ * Gives a running plain Redis the one annotation, while clients write through its Service. If redis-ha refuses,
  * the test runs the commands that it prints. REDIS_HA_ADOPTION=all runs every set-up of test/adoption-table.ts.
  */
 import { env } from "node:process";
 import { describe, expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
-import { REASON } from "../../model/reasons.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { CELLS, type Cell, titleOf } from "../adoption-table.ts";
-import { waitForEvent } from "./lib/events.ts";
 import { commandsIn, GROUP, KEYS, PASSWORD, Plain, STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
 
@@ -83,20 +81,5 @@ describe.runIf(ALL)("further set-ups", () => {
     expect(await plain.change("annotate", GROUP, offered)).toBe("");
     await plain.untilGroup(3);
     expect(await plain.keys()).toBe(0);
-  });
-
-  test.concurrent.for([
-    { choice: "all other pods", keys: KEYS },
-    { choice: "give up that data", keys: 0 },
-  ])("a StatefulSet of separate masters waits for a choice: $choice", LIMIT, async ({ choice, keys }, { k8s, space }) => {
-    const plain = new Plain(k8s, space, { kind: "StatefulSet", strategy: "Parallel", pods: 2, storage: "memory" });
-    await plain.start({ command: ["redis-server", "--protected-mode", "no"] });
-    expect(await plain.change("annotate", GROUP)).toBe("");
-    const wanted = { withinMs: STEP_MS, containing: choice };
-    const { message } = await waitForEvent(k8s, space.namespace, "StatefulSet", "cache", REASON.Adopting, wanted);
-    expect(await plain.keys()).toBe(KEYS);
-    await plain.runPrinted(message.split(`${choice}, run: `)[1]?.split(". To ")[0] ?? "");
-    await plain.untilGroup(2);
-    expect(await plain.keys()).toBe(keys);
   });
 });

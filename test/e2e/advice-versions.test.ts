@@ -5,23 +5,22 @@ import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
-import { Cache, IN_GROUP, REDIS_7 } from "../advice/cache.ts";
+import { IN_GROUP, REDIS_7 } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
 import { STEP_MS } from "../advice/printed.ts";
+import { LONG, withCache } from "../advice/rows.ts";
 import { waitForEvent } from "./lib/events.ts";
-import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
 
 const REDIS_8 = "docker.io/library/redis:8";
-const LONG = { timeout: 3 * STEP_MS };
 
 const imageOf = ({ spec }: Pod): string | undefined => spec?.containers[0]?.image;
 const copyFailed = async (k8s: K8s, namespace: string): Promise<string> =>
   (await waitForEvent(k8s, namespace, "Deployment", "cache", REASON.CopyFailed, { withinMs: STEP_MS })).message;
 
 test.concurrent("a canary that has become the master is taken back", LONG, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "deployment");
+  await withCache(k8s, async (cache) => {
+    const { namespace } = cache;
     await cache.apply({ spec: { replicas: 3 }, annotations: IN_GROUP });
     const old = (await cache.untilPods(3)).map(({ metadata }) => metadata?.name ?? "").sort();
     await cache.fill();
@@ -47,8 +46,8 @@ test.concurrent("a canary that has become the master is taken back", LONG, async
 });
 
 test.concurrent("a roll-out to an older version is ended", LONG, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "deployment");
+  await withCache(k8s, async (cache) => {
+    const { namespace } = cache;
     await cache.apply({ annotations: IN_GROUP, server: { image: REDIS_8 } });
     await cache.untilPods(1);
     await cache.fill();

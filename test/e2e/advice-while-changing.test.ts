@@ -3,12 +3,13 @@ import { spawn } from "node:child_process";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { run } from "../../scripts/cluster/process.ts";
-import { Cache } from "../advice/cache.ts";
+import { say } from "../../scripts/driver/wait.ts";
+import type { Cache } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
-import { STEP_MS, untilPassed } from "../advice/printed.ts";
+import { untilPassed } from "../advice/printed.ts";
+import { LONG, withCache } from "../advice/rows.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
-import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
 
 const redisHa = async (namespace: string, command: string): Promise<string> =>
@@ -55,13 +56,10 @@ async function adviceDuring(namespace: string, work: () => Promise<void>): Promi
   return seen;
 }
 
-test("an adoption, a roll-out, a drain and a scaling need no repair", { timeout: 5 * STEP_MS }, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "deployment");
-    await cache.applyObject("v1", "Service", "cache", { selector: { app: "cache" }, ports: [{ port: 6379 }] });
-    await cache.apply({});
-    await cache.untilPods(1);
-    await cache.fill("cache");
+test("an adoption, a roll-out, a drain and a scaling need no repair", LONG, async ({ k8s }) => {
+  await withCache(k8s, async (cache) => {
+    const { namespace } = cache;
+    await cache.startPlain();
 
     const input = await cache.kubectl("get", "deployment", "cache", "-o", "yaml");
     const explained = await run(process.execPath, [commandLine(ownCluster()).program, "explain", "-"], { input });
@@ -94,6 +92,6 @@ test("an adoption, a roll-out, a drain and a scaling need no repair", { timeout:
     const isWait = (advice: string): boolean => /^wait\b/.test(advice);
     expect([...seen.keys()].filter(isWait)).not.toEqual([]);
     expect([...seen].filter(([advice]) => !isWait(advice) && !standingAdvice(cache).includes(advice))).toEqual([]);
-    await cache.expectKeys("cache");
+    await cache.expectKeys();
   });
 });

@@ -1,23 +1,17 @@
 /** Follows the advice of `doctor` (test/advice/README.md). Pieces that change the pod template share one roll-out. */
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION, DEPLOYMENT, MARK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { ANNOTATION, MARK } from "../../model/names.ts";
 import { MIB } from "../../model/pod-remarks.ts";
-import { REASON } from "../../model/reasons.ts";
-import { SYSTEM } from "../../scripts/driver/k8s.ts";
-import { Cache, IN_GROUP } from "../advice/cache.ts";
+import { IN_GROUP } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
-import { doctor, STEP_MS, untilAdvised, untilPassed } from "../advice/printed.ts";
-import { waitForEvent } from "./lib/events.ts";
-import { inOtherNamespace } from "./lib/namespace.ts";
+import { doctor, untilAdvised, untilPassed } from "../advice/printed.ts";
+import { LONG, withCache } from "../advice/rows.ts";
 import { test } from "./lib/scenario.ts";
 
-const LONG = { timeout: 3 * STEP_MS };
-
 test.concurrent("a careless Deployment becomes a sound one", LONG, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "deployment");
-    const { workload } = cache;
+  await withCache(k8s, async (cache) => {
+    const { namespace, workload } = cache;
     const annotations = {
       ...IN_GROUP,
       [ANNOTATION.promotion]: "sentinel",
@@ -81,20 +75,19 @@ test.concurrent(
   "an adopted StatefulSet grows and starts its pods in parallel, also after the next apply",
   LONG,
   async ({ k8s }) => {
-    await inOtherNamespace(k8s, async (namespace) => {
-      const cache = new Cache(k8s, namespace, "statefulset");
+    await withCache(k8s, async (space) => {
+      const cache = space.other("statefulset");
+      const { namespace } = cache;
       const claim = {
         metadata: { name: "disk" },
         spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
       };
       const manifest = {
+        annotations: {},
         spec: { serviceName: "cache", volumeClaimTemplates: [claim] },
         server: { volumeMounts: [{ name: "disk", mountPath: "/data" }] },
       };
-      await cache.applyObject("v1", "Service", "cache", { selector: { app: "cache" }, ports: [{ port: 6379 }] });
-      await cache.apply(manifest);
-      await cache.untilPods(1);
-      await cache.fill("cache");
+      await cache.startPlain(manifest);
       await cache.kubectl("annotate", "statefulset", "cache", `${ANNOTATION.cluster}=cache`, `${ANNOTATION.auth}=container`);
       await cache.untilRolledOut(1);
 
@@ -109,27 +102,14 @@ test.concurrent(
       await cache.apply({ ...manifest, spec: { ...manifest.spec, podManagementPolicy: "Parallel" } });
       expect(await uids()).toEqual(before);
       expect(JSON.stringify(await doctor(namespace))).not.toMatch(/startPodsInParallel|growToThree/);
-      await cache.expectKeys("cache");
+      await cache.expectKeys();
     });
   },
 );
 
-test.concurrent("a StatefulSet whose pods a LimitRange refuses gets them", LONG, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "statefulset");
-    await cache.applyObject("v1", "LimitRange", "least", { limits: [{ type: "Container", min: { cpu: "150m" } }] });
-    await cache.apply({ spec: { serviceName: "cache" }, annotations: IN_GROUP });
-    const { message } = await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.Stalled, { withinMs: STEP_MS });
-    await untilAdvised(namespace, "setInjectedResources");
-    await follow(ADVICE.setInjectedResources(cache.workload, "cpu=150m"), message);
-    await cache.untilPods(1);
-    await cache.fill();
-  });
-});
-
 test.concurrent("two pods of an earlier release become three of this one", LONG, async ({ k8s }) => {
-  await inOtherNamespace(k8s, async (namespace) => {
-    const cache = new Cache(k8s, namespace, "deployment");
+  await withCache(k8s, async (cache) => {
+    const { namespace } = cache;
     await cache.apply({ spec: { replicas: 2 }, annotations: IN_GROUP });
     await cache.untilPods(2);
     await cache.fill();
@@ -142,14 +122,4 @@ test.concurrent("two pods of an earlier release become three of this one", LONG,
     await untilPassed(namespace, "version");
     await cache.expectKeys();
   });
-});
-
-test("a weakened installation is restored", LONG, async ({ k8s }) => {
-  await k8s.kubectl(["-n", SYSTEM, "scale", "deployment", DEPLOYMENT.webhook, "--replicas=1"]);
-  await follow(ADVICE.scaleOwnDeployment(SYSTEM, DEPLOYMENT.webhook), await untilAdvised("default", "scaleOwnDeployment"));
-  await untilPassed("default", "install");
-  const ignore = JSON.stringify([{ op: "replace", path: "/webhooks/0/failurePolicy", value: "Ignore" }]);
-  await k8s.kubectl(["patch", "mutatingwebhookconfiguration", WEBHOOK_CONFIGURATION, "--type=json", "-p", ignore]);
-  await follow(ADVICE.install(), await untilAdvised("default", "install"));
-  await untilPassed("default", "install", "webhook");
 });

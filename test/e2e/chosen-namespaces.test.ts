@@ -10,12 +10,14 @@ import { manifests } from "../../cli/install/manifests.ts";
 import { ownBinding } from "../../handlers/owned/own-bindings.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent, KubeObject } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, LABEL, MARK, POD_SECURITY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { comparable } from "../../scripts/comparable.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { follow } from "../advice/follow.ts";
 import { type CommandLine, commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { dedicate } from "./lib/dedicated.ts";
@@ -49,25 +51,24 @@ async function grantInPart(k8s: K8s, namespace: string): Promise<void> {
   await untilInjected(k8s, namespace);
 }
 
-/** Waits for the Event RightsMissing, and runs the kubectl commands that its message suggests. */
-async function runCommandOfEvent(k8s: K8s, namespace: string): Promise<void> {
-  const message = await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
+/** Waits for the Event RightsMissing, and returns its message. */
+async function missingRight(k8s: K8s, namespace: string): Promise<string> {
+  return await waitUntil(`the Event ${REASON.RightsMissing}`, WHOLE_MS, async () => {
     const query = { fieldSelector: `reason=${REASON.RightsMissing}` };
     const { items } = await k8s.kube.list<CoreEvent>(PATH.events(namespace), { query });
     expect(items).not.toEqual([]);
     return items[0]?.message ?? "";
   });
-  for (const command of message.split(/(?::| &&) kubectl /).slice(1)) await k8s.kubectl(command.split(" "));
 }
 
 test("with --only-namespaces a group without all rights gets no master, until the command in the Event grants them", {
-  timeout: 240_000,
+  timeout: 360_000,
 }, async ({ k8s, space }) => {
   const cli = commandLine(ownCluster());
   const doctor = async (): Promise<string> => (await cli.run("doctor", "-n", space.namespace)).stdout;
   expect(await doctor()).toContain("can read Secrets in each namespace that gets a group");
   try {
-    await install(cli, `--only-namespaces=${space.namespace}`);
+    await follow(ADVICE.limitNamespaces(), doctor, { words: { NAMES: space.namespace } });
     expect(await install(cli), "an upgrade").toContain("stays limited");
     await untilInjected(k8s, space.namespace);
     await k8s.kubectl(["-n", space.namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);
@@ -87,7 +88,7 @@ test("with --only-namespaces a group without all rights gets no master, until th
     await inOtherNamespace(k8s, async (namespace) => {
       await grantInPart(k8s, namespace);
       await k8s.kubectl(["-n", namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);
-      await runCommandOfEvent(k8s, namespace);
+      await follow(ADVICE.grantNamespace(namespace, SYSTEM), await missingRight(k8s, namespace));
       await waitUntil("all pods to be Ready", WHOLE_MS, async () => {
         const { stdout } = await k8s.kubectl([
           "-n",
@@ -101,6 +102,9 @@ test("with --only-namespaces a group without all rights gets no master, until th
         expect(stdout).toBe("3");
       });
     });
+    await install(cli, "--require-pod-security");
+    await follow(ADVICE.dedicateNamespace(space.namespace), doctor);
+    expect(await doctor()).not.toContain("security:");
   } finally {
     await restore(k8s, cli);
   }
@@ -130,7 +134,10 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
     await dedicate(k8s, namespace, ["own", TLS_SECRET]);
     const more = [`${ANNOTATION.tls}: secret:${TLS_SECRET}`, `${ANNOTATION.users}: separate`];
     await apply({ yaml: annotatedQuickstart(ANNOTATION.auth, ["secret:own/password", ...more].join("\n        ")) });
-    await runCommandOfEvent(k8s, namespace);
+    const message = await missingRight(k8s, namespace);
+    const resourceNames = ["cache-redis-ha", "cache-redis-ha-key", "cache-redis-ha-system", "own", TLS_SECRET];
+    const role = { name: /--role=(\S+)/.exec(message)?.[1] ?? "", verbs: "get", resources: "secrets", resourceNames } as const;
+    await follow(ADVICE.grantSecrets(namespace, role, account), message);
     await k8s.kubectl(["-n", namespace, "rollout", "status", "deployment/cache", `--timeout=${WHOLE_MS / 1000}s`]);
 
     for (const name of ["own", TLS_SECRET, "cache-redis-ha-system"])

@@ -1,5 +1,3 @@
-/** Clients that reach a replica are seen, and a Service never leads to several masters. own-file.test.ts has the adoptions. */
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -9,26 +7,23 @@ import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, LEADS_TO, REDIS_PORT } from "../..
 import { REASON } from "../../model/reasons.ts";
 import { NAMES } from "../../model/timing.ts";
 import { startDefaultClients } from "../../scripts/driver/default-clients.ts";
-import { EXAMPLES, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { EXAMPLES, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Cell, plainWorkload } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";
-import { blocksOf } from "../guides/blocks.ts";
-import { runBlocks } from "../guides/run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
 import { STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
-import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
 
 const LIMIT = { timeout: 900_000 };
 const CELL: Cell = { kind: "StatefulSet", strategy: "Parallel", pods: 1, storage: "claim templates" };
 
 /** A new group of three pods, without a password. */
-function manifest(more: Readonly<Record<string, string>> = {}): string {
-  const workload = plainWorkload(CELL, { args: ["--unixsocket", "/tmp/redis.sock"] });
-  const annotations = { [ANNOTATION.cluster]: "cache", [ANNOTATION.auth]: "none", ...more };
+function manifest(): string {
+  const workload = plainWorkload(CELL);
+  const annotations = { [ANNOTATION.cluster]: "cache", [ANNOTATION.auth]: "none" };
   return stringify({
     ...workload,
     metadata: { name: "cache", annotations },
@@ -95,30 +90,6 @@ test.concurrent("writes at a replica are reported, and the printed commands mend
     containing: "Deployment reports",
   });
   await waitUntil("the end of the warning", STEP_MS, async () => expect(await printed("status")).toMatch(/cache {2}ok/));
-});
-
-test.concurrent("the guide's way back from TLS leaves one server with the data", LIMIT, async ({ k8s, space }) => {
-  const { namespace, client } = space;
-  const kubectl = kubectlIn(k8s, namespace);
-  await makeTlsSecret(k8s, namespace, await makeDayAuthority());
-  const yaml = manifest({ [ANNOTATION.tls]: `secret:${TLS_SECRET}` });
-  await space.apply({ yaml });
-  await kubectl("rollout", "status", "statefulset/cache");
-  await waitUntil("a write", STEP_MS, async () => {
-    const write = ["redis-cli", "-s", "/tmp/redis.sock", "set", "kept", "yes"];
-    expect(await kubectl("exec", await podWith(kubectl, "master"), "-c", "redis", "--", ...write)).toBe("OK\n");
-  });
-
-  const guide = "docs/adoption.md";
-  const way = blocksOf(readFileSync(join(PROJECT, guide), "utf8")).find(({ commands }) => commands.includes("redis-ha uninject"));
-  const blocks = blocksOf(
-    ["```sh", 'cd "$GUIDE"', "cat > cache.yaml <<'YAML'", yaml, "YAML", way?.commands ?? "false", "```"].join("\n"),
-  );
-  await runBlocks(guide, blocks, { cluster: ownCluster(), namespace, bundled: commandLine(ownCluster()).program });
-  await waitUntil("the plain Redis", STEP_MS, async () => {
-    expect(await client.command({ host: "cache-master", port: REDIS_PORT }, "GET", "kept")).toBe("yes");
-  });
-  expect(await kubectl("get", "pods", "-l", "app=cache", "-o", "name")).toBe("pod/cache-0\n");
 });
 
 test.concurrent("a hand-over with default clients is no write at a replica", LIMIT, async ({ k8s, space, onTestFinished }) => {

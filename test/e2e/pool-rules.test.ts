@@ -1,10 +1,12 @@
 /** The rules of a pool of claims (docs/design/claims.md) that need a real cluster. */
 import { expect } from "vitest";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, POOL, SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { sizeOfClaim } from "../../model/pool.ts";
 import { REASON } from "../../model/reasons.ts";
 import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { CLAIM_SPEC } from "../adoption-table.ts";
+import { follow } from "../advice/follow.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { GROUP, STEP_MS } from "./lib/plain.ts";
 import { PlainOnClaim } from "./lib/pool.ts";
@@ -12,6 +14,7 @@ import { test } from "./lib/scenario.ts";
 
 const LIMIT = { timeout: 1_200_000 };
 const THREE = `${ANNOTATION.replicas}=3`;
+const workloadIn = (namespace: string) => ({ namespace, kind: "deployment", name: "cache" }) as const;
 const PATIENTLY = { withinMs: STEP_MS };
 
 test("ten roll-outs leave at most four claims, and a larger original enlarges them", LIMIT, async ({ k8s, space }) => {
@@ -43,7 +46,7 @@ test("a Deployment that is created again from its plain file gets the newest dat
     await plain.kubectl("delete", "deployment", "cache", "--cascade=foreground");
     await space.apply({ yaml });
     const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
-    await plain.runPrinted(/kubectl [^;]*/.exec(message)?.[0] ?? "");
+    await follow(ADVICE.returnToNewerData(workloadIn(space.namespace), "cache"), message);
     await plain.untilGroup();
   });
 
@@ -66,7 +69,8 @@ test.for([ANNOTATION.emptyDir, ANNOTATION.adoption])(
       const { message } = await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.ClaimUnavailable, PATIENTLY);
       expect(message).toContain("exceeded quota");
       expect(await space.client.command(plain.target, "SET", "k", "v")).toBe("OK");
-      await plain.runPrinted(message.match(/kubectl [^;]*/g)?.find((command) => command.includes(key)) ?? "");
+      if (key === ANNOTATION.emptyDir) await follow(ADVICE.doWithoutClaims(workloadIn(space.namespace), "data"), message);
+      else await follow(ADVICE.stayOnePod(workloadIn(space.namespace)), message);
       await plain.untilGroup(key === ANNOTATION.emptyDir ? 3 : 1);
     });
   },

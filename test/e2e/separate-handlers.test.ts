@@ -5,11 +5,13 @@ import { askHandlers, handlerPods } from "../../cli/handlers.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Lease } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { DEPLOYMENT, handlersAccount, handlersName, secretName } from "../../model/names.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
 import { groupStatuses } from "../../scripts/driver/handlers-view.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
 import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { follow } from "../advice/follow.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
@@ -72,7 +74,8 @@ test("a group fails over while the handlers of another namespace are down", { ti
       await install(`--only-namespaces=${space.namespace}`, "--separate-handlers");
       expect(await holderOf(k8s, undefined), "the shared handlers have ended").toBe("");
       expect(await doctor()).toContain(`namespace ${other} has a group, but no handlers`);
-      expect(await install(`--only-namespaces=${other}`), "one more namespace").toMatch(/separate handlers: t-\w+, t-\w+/);
+      await follow(ADVICE.addNamespace(other), doctor);
+      expect(await install(), "one more namespace").toMatch(/separate handlers: t-\w+, t-\w+/);
       for (const namespace of [space.namespace, other]) {
         await untilLed(k8s, namespace);
         const answer = await askHandlers({ kube: k8s.kube, system: SYSTEM, namespace });
@@ -111,6 +114,8 @@ test("a group fails over while the handlers of another namespace are down", { ti
       });
       expect(await holderOf(k8s, undefined)).toBe("");
       expect(await doctor()).toContain("runs beside the separate handlers");
+      await follow(ADVICE.chooseHandlers(), doctor);
+      expect(await doctor()).not.toContain("runs beside");
     } finally {
       await install("--all-namespaces", "--no-separate-handlers");
       await untilInjected(k8s, other);

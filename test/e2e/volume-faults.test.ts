@@ -1,9 +1,11 @@
 /** The files of a StatefulSet are damaged or restored while all its pods are down. The commands of the halts must work. */
 import { expect } from "vitest";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { INJECTED, MARK } from "../../model/names.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { follow } from "../advice/follow.ts";
 import { countOf, seed } from "./lib/data.ts";
 import { EXPECTED, manifest } from "./lib/outage.ts";
 import { type Space, test } from "./lib/scenario.ts";
@@ -23,17 +25,15 @@ async function groupWithKeys(space: Space, yaml: string): Promise<Group> {
   return group;
 }
 
-/** Waits for a halt whose message matches, and runs the command that `pattern` captures. */
-async function followAdvice(group: Group, reason: Reason, pattern: RegExp): Promise<void> {
-  const command = await waitUntil(`the halt ${reason}`, 150_000, async () => {
+/** Waits for a halt whose message matches, and returns the match. */
+async function untilHalted(group: Group, reason: Reason, pattern: RegExp): Promise<string[]> {
+  return await waitUntil(`the halt ${reason}`, 150_000, async () => {
     const halt = (await group.service()).metadata?.annotations?.[MARK.halted] ?? "";
     expect(halt).toContain(reason);
     expect(halt).toMatch(pattern);
     say(halt);
-    return pattern.exec(halt)?.[1] ?? "";
+    return pattern.exec(halt) ?? [];
   });
-  await group.k8s.kubectl(command.split(" "));
-  await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));
 }
 
 test("all append-only files are damaged: the command repairs the pod that loses least", { timeout: TEST_MS }, async ({
@@ -47,7 +47,13 @@ test("all append-only files are damaged: the command repairs the pod that loses 
   }
   await kubectl(group, "delete", "pods", "-l", "app=store", "--grace-period=1");
 
-  await followAdvice(group, REASON.HaltedFilesDamaged, /store-1 has the best data.* To repair it: kubectl (.*)$/);
+  const [halt = "", request = ""] = await untilHalted(
+    group,
+    REASON.HaltedFilesDamaged,
+    /store-1 has the best data.* To repair it: .*?=(\S+)$/,
+  );
+  await follow(ADVICE.repairFiles(group.namespace, "store-1", request), halt);
+  await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));
   expect((await group.master()).name).toBe("store-1");
   await waitUntil("the keys", WHOLE_MS, async () => expect(await countOf(group, "old", KEYS, "kept")).toBe(KEYS));
   for (const pod of Object.keys(garbage))
@@ -83,11 +89,13 @@ test("the last claim is restored: the group asks, and the command serves its key
   await kubectl(group, "delete", "pod", "filler");
   await kubectl(group, "scale", "statefulset", "store", "--replicas=3");
 
-  await followAdvice(
+  const [choice = ""] = await untilHalted(
     group,
     REASON.HaltedSourcesDiffer,
-    /the replaced claim data-store-2 \(1 key\): kubectl (.*?)\. To start with/,
+    /the replaced claim data-store-2 \(1 key\): .*?\. To start with/,
   );
+  await follow(ADVICE.chooseMaster(group.namespace, "store-master", "store-2"), choice);
+  await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));
   await waitUntil("the restored key", WHOLE_MS, async () => {
     const keys = await group.client.command(await group.throughService(), "KEYS", "*");
     // The check that the group is whole has written the first key.

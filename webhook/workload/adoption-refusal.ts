@@ -1,6 +1,9 @@
 /** Words the refusal of an adoption: what would be lost, and the commands that lead to a group instead. Pure. */
+
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION, LABEL, SECRET_KEY, TLS_FILES } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import type { StringMap } from "../json.ts";
 import type { PodTemplate } from "../pod/template-reader.ts";
 import { type ClaimWay, claimWayOf } from "./claim-per-pod.ts";
@@ -128,35 +131,31 @@ function problemOf(obstacle: AdoptionObstacle): string {
 
 /** @param asked the annotations of the refused change, which the last command repeats */
 function commandsFor(
-  { workload: { kind, name } }: WorkloadChange,
+  change: WorkloadChange,
   namespace: string,
   asked: StringMap,
   obstacles: readonly AdoptionObstacle[],
 ): string[] {
-  const kubectl = shell`kubectl -n ${namespace}`;
-  const target = shell`${kind.toLowerCase()} ${name}`;
+  const workload = workloadNamed(namespace, change.workload);
   const annotations = { ...asked };
-  const commands: string[] = [];
+  const steps: Advice[] = [];
   for (const obstacle of obstacles) {
-    if (obstacle.kind === "several")
-      commands.push(`${kubectl} scale ${target} --replicas=1`, `${kubectl} rollout status ${target}`);
+    if (obstacle.kind === "several") steps.push(ADVICE.scale(workload, 1), ADVICE.watchRollOut(workload));
     if (obstacle.kind === "shared") applyRemedy(annotations, obstacle);
     if (obstacle.kind === "shared-password") annotations[ANNOTATION.auth] = obstacle.auth;
     if (obstacle.kind === "tls") {
-      annotations[ANNOTATION.tls] = `secret:${obstacle.secret ?? `${name}-tls`}`;
-      const files = Object.values(TLS_FILES).map((file) => `--from-file=${file}`);
-      if (obstacle.secret === undefined)
-        commands.push(`${kubectl} create secret generic ${shell`${`${name}-tls`}`} ${files.join(" ")}`);
+      const secret = obstacle.secret ?? `${workload.name}-tls`;
+      annotations[ANNOTATION.tls] = `secret:${secret}`;
+      if (obstacle.secret === undefined) steps.push(ADVICE.createTlsSecret(namespace, secret));
     }
     if (obstacle.kind === "needs-replica") for (const key of NEED_A_REPLICA) delete annotations[key];
     if (obstacle.kind === "password" || obstacle.kind === "hidden-password") {
-      const secret = shell`${`${name}-password`}`;
-      commands.push(`${kubectl} create secret generic ${secret} --from-literal=${SECRET_KEY}="\${PASSWORD:?}"`);
+      const secret = `${workload.name}-password`;
+      steps.push(ADVICE.createPasswordSecret(namespace, secret));
       annotations[ANNOTATION.auth] = `secret:${secret}/${SECRET_KEY}`;
     }
   }
-  const pairs = Object.entries(annotations).map(([key, value]) => shell`${`${key}=${value}`}`);
-  return [...commands, `${kubectl} annotate --overwrite ${target} ${pairs.join(" ")}`];
+  return [...steps, ADVICE.adoptWith(workload, annotations)].map(({ text }) => text);
 }
 
 /** The advice uses only annotations. A patch of the volume or `kubectl scale` would be undone by the next apply of the manifest. */

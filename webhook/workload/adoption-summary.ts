@@ -1,6 +1,7 @@
 /** Words what `kubectl` prints when an adoption begins: what will happen, what redis-ha has set, and how to follow it. Pure. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, masterServiceName } from "../../model/names.ts";
-import { shell } from "../../model/shell.ts";
 import { WARNING_LENGTH } from "../config.ts";
 import { hasSeveralPorts } from "../pod/template-reader.ts";
 import type { Adoption } from "./adoption.ts";
@@ -63,6 +64,6 @@ export function howToFollow(
     .map(([key, value]) => (value.length > LONGEST_VALUE ? key : `${key}=${value}`));
   if (plan.replicas !== workload.replicas) changes.push(`spec.replicas=${plan.replicas}${plan.growth ? " for now" : ""}`);
   if (plan.strategy !== undefined) changes.push(workload.kind === "StatefulSet" ? "spec.updateStrategy" : "spec.strategy");
-  const follow = `Follow it with: ${shell`redis-ha -n ${namespace} status ${settings.cluster}`} --watch`;
+  const follow = ADVICE.watchAdoption({ namespace, cluster: settings.cluster }).text;
   return changes.length === 0 ? follow : `redis-ha sets ${changes.join(", ")}. ${follow}`;
 }

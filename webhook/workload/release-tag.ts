@@ -1,6 +1,8 @@
 /** Reads the server's version from the tag of an image, and refuses a version that redis-ha cannot run. Pure. */
+
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import type { Release } from "../../model/rdb-format.ts";
-import { shell } from "../../model/shell.ts";
 import { asString, field } from "../json.ts";
 import type { ServerInPod } from "../pod/password-source.ts";
 import { isOfficialImage } from "../pod/plain-server.ts";
@@ -38,9 +40,9 @@ export function checkRelease(server: ServerInPod, workload: WorkloadFacts, names
   const problem = `container "${name}": the image is ${releaseName(release)}, but redis-ha needs Redis 6.2 or newer, or Valkey`;
   if (!isRunning) return [`${problem}. Use a newer image`];
   const newer = image.replace(/:[^/]*$/, ":6.2");
-  const target = `${workload.kind.toLowerCase()}/${workload.name}`;
+  const upgrade = ADVICE.upgradePlainRedis(workloadNamed(namespace, workload), name ?? "", newer);
   return [
     `${problem}. First upgrade the plain Redis. That restarts it, so only saved data survives. ` +
-      `Then repeat your change:\n    ${shell`kubectl -n ${namespace} set image ${target} ${`${name}=${newer}`}`}`,
+      `Then repeat your change:\n    ${upgrade.text}`,
   ];
 }

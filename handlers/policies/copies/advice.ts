@@ -1,8 +1,11 @@
 /** Says what lets a postponed copy go on. Pure. */
+
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { serverOf } from "../../../model/advice/servers.ts";
 import type { ServerMemory, SourceHistory } from "../../../model/copies.ts";
 import { BUFFER, bufferLimitOf } from "../../../model/copy-tuning.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
-import { shell } from "../../../model/shell.ts";
 import { LEAST_STEP, largestBuffer } from "./buffers.ts";
 import { sufficientLimit } from "./room.ts";
 import type { Source } from "./source.ts";
@@ -13,11 +16,7 @@ const STOP_WRITERS = "stop the writers until the copy has ended; it begins by it
 
 /** The command that raises a pod's limit in place. A change of the workload would need the very copy that has no room. */
 export function resizeCommand(namespace: string, { name, resize }: NamedPod, bytes: number): string | undefined {
-  if (resize === undefined) return undefined;
-  const memory = { memory: `${Math.ceil(bytes / MIB)}Mi` };
-  const resources = { limits: memory, ...(resize.withRequest && { requests: memory }) };
-  const patch = JSON.stringify({ spec: { containers: [{ name: resize.container, resources }] } });
-  return shell`kubectl -n ${namespace} patch pod ${name} --subresource=resize -p ${patch}`;
+  return resize && ADVICE.resizePod(namespace, name, resize, bytes).text;
 }
 
 /** @param successor the pod that will be the master after this copy, and will need the same room for the next ones */
@@ -35,7 +34,7 @@ export function toMakeRoom(namespace: string, source: Source, history: SourceHis
 }
 
 /** Returns undefined if the limit is redis-ha's, or if the memory allows no larger one. */
-export function toRaiseBuffer(namespace: string, source: Source): string | undefined {
+export function toRaiseBuffer(facts: GroupFacts, source: Source): string | undefined {
   const { server, pod, redis } = source;
   const present = bufferLimitOf(redis.settings?.[BUFFER]);
   if (present === undefined) return undefined;
@@ -43,8 +42,5 @@ export function toRaiseBuffer(namespace: string, source: Source): string | undef
   const bytes = pod.memoryLimit === undefined ? Math.max(largestBuffer(source), 2 * lowest) : largestBuffer(source);
   const isRaisedByItself = present.setBy !== "user" && pod.memoryLimit !== undefined;
   if (isRaisedByItself || bytes < lowest * LEAST_STEP) return undefined;
-  const container = pod.resize === undefined ? "" : shell` -c ${pod.resize.container}`;
-  const cli = redis.version.startsWith("valkey") ? "valkey-cli" : "redis-cli";
-  const exec = `${shell`kubectl -n ${namespace} exec ${server.name}`}${container}`;
-  return `raise the limit, also in your manifest: ${exec} -- ${cli} config set ${BUFFER} "replica ${Math.floor(bytes / MIB)}mb 0 0"`;
+  return ADVICE.setReplicaBuffer(serverOf(facts, server.name), bytes).text;
 }

@@ -84,10 +84,10 @@ function beforeFork(request: CopyRequest, history: SourceHistory, isForked: bool
   return { verdict: isMeasured ? "allowed" : "measuring", history: { ...history, postponed: undefined } };
 }
 
-function overflow({ facts: { group }, source, successor }: CopyRequest, history: SourceHistory): string {
+function overflow({ facts, source, successor }: CopyRequest, history: SourceHistory): string {
   return withHelp(
     `the writes during a copy from ${source.server.name} exceed its ${BUFFER}, so the copy cannot end. redis-ha waits longer before each new try`,
-    toRaiseBuffer(group.namespace, source) ?? toMakeRoom(group.namespace, source, history, successor),
+    toRaiseBuffer(facts, source) ?? toMakeRoom(facts.group.namespace, source, history, successor),
   );
 }
 

@@ -137,7 +137,8 @@ test("a pod has the same start after the webhook has wrapped its command", () =>
 function blockedBy(pair: ServerPair): string | undefined {
   const comparison = { from: "old", to: "new", result: compareServers(pair) };
   const [from, to] = ["old", "new"].map((name) => ({ name, uid: name }) as ComparedServer);
-  const facts = { group: { namespace: "shop", cluster: "cache" }, comparison } as GroupFacts;
+  const outsiders = [{ pod: "old", open: true, address: { port: 6379 }, redis: { state: "up", version: "redis 7.0.15" } }];
+  const facts = { group: { namespace: "shop", cluster: "cache" }, comparison, outsiders } as GroupFacts;
   return from && to && beforeAdoption(facts, from, to, true)?.notices?.[0]?.message;
 }
 

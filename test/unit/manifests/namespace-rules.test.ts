@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { asYaml, manifests, objectsOf, pathOf, webhookConfiguration } from "../../../cli/install/manifests.ts";
 import { CHOSEN_RULE, NAMESPACE_RULES, POD_SECURITY_RULE } from "../../../cli/install/namespace-rules.ts";
-import { grantCommand } from "../../../handlers/group/missing-rights.ts";
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { SCALE_ROLE, SYSTEM_NAMESPACE } from "../../../model/names.ts";
 import { COMPONENTS, componentFiles } from "../../../scripts/components.ts";
 
@@ -53,7 +53,7 @@ test("the policies are applied before the webhooks are limited", () => {
 });
 
 test("the refusal and the Event RightsMissing have the same command", () => {
-  expect(CHOSEN_RULE.message).toContain(grantCommand("NAMESPACE", SYSTEM_NAMESPACE));
+  expect(CHOSEN_RULE.message).toContain(ADVICE.grantNamespace("NAMESPACE", SYSTEM_NAMESPACE).text);
 });
 
 test("the printed manifests have no YAML aliases", () => {

@@ -3,19 +3,39 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { command, say } from "../../../model/advice/advice.ts";
-import { PIECES } from "../../../model/advice/catalogue.ts";
+import { ADVICE, PIECES } from "../../../model/advice/catalogue.ts";
 import { setAnnotation } from "../../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../../model/names.ts";
-import { CANNOT_BE_FOLLOWED, NOT_YET_FOLLOWED } from "../../advice/unfollowed.ts";
+import { UNFOLLOWED } from "../../advice/unfollowed.ts";
 
 const TESTS = join(import.meta.dirname, "../..");
 
 test("a piece that changes something is either followed by a test or listed", () => {
   const sources = globSync("{e2e,boot}/**/*.test.ts", { cwd: TESTS }).map((file) => readFileSync(join(TESTS, file), "utf8"));
   const followed = new Set([...sources.join().matchAll(/\bfollow\w*\(\s*ADVICE\.(\w+)\(/g)].map(([, name]) => name));
-  const listed = [...Object.keys(CANNOT_BE_FOLLOWED), ...Object.keys(NOT_YET_FOLLOWED)];
+  const listed = Object.keys(UNFOLLOWED);
   const unfollowed = Object.entries(PIECES).filter(([name, { effect }]) => effect === "change" && !followed.has(name));
   expect(listed.sort()).toEqual(unfollowed.map(([name]) => name).sort());
+});
+
+test("only the catalogue builds commands for the user", () => {
+  const sources = globSync("{cli,handlers,page,webhook}/**/*.ts", { cwd: join(TESTS, "..") });
+  expect(sources.length).toBeGreaterThan(100);
+  expect(
+    sources.filter((file) => /shell`[^`]*\b(kubectl|redis-ha) /.test(readFileSync(join(TESTS, "..", file), "utf8"))),
+  ).toEqual([]);
+});
+
+const PLAIN = { open: true, port: 6379, isValkey: false };
+
+test.each([
+  [undefined, "redis-ha cli shop/cache --pod a --"],
+  [PLAIN, "kubectl -n shop exec a -- redis-cli"],
+  [{ ...PLAIN, isValkey: true, container: "db", port: 7000 }, "kubectl -n shop exec a -c db -- valkey-cli -p 7000"],
+  [{ ...PLAIN, open: false, hasTls: true as const }, "kubectl -n shop exec -it a -- redis-cli --tls --insecure --askpass"],
+])("a command reaches the server %o", (plain, client) => {
+  const server = { group: { namespace: "shop", cluster: "cache" }, pod: "a", plain };
+  expect(ADVICE.listModules(server).commands).toEqual([`${client} module list`]);
 });
 
 test("a text keeps its commands", () => {

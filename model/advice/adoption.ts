@@ -1,0 +1,56 @@
+/** Advice for an adoption or a way back that is refused, or that waits. */
+import type { GroupId } from "../facts.ts";
+import { ANNOTATION, LABEL } from "../names.ts";
+import { shell } from "../shell.ts";
+import { change, command, look, say } from "./advice.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
+
+const wordsOf = (names: readonly string[]): string[] => names.map((name) => shell`${name}`);
+
+export const ON_ADOPTION = {
+  adopt: change((workload: AdvisedWorkload, cluster: string) =>
+    onWorkload(workload, "annotate", shell`${ANNOTATION.cluster}=${cluster} ${ANNOTATION.replicas}=3`),
+  ),
+  adoptWith: change((workload: AdvisedWorkload, annotations: Readonly<Record<string, string>>) =>
+    onWorkload(workload, "annotate --overwrite", ...wordsOf(Object.entries(annotations).map((pair) => pair.join("=")))),
+  ),
+  watchAdoption: look(
+    ({ namespace, cluster }: GroupId) =>
+      say`Follow it with: ${command(shell`redis-ha -n ${namespace} status ${cluster} --watch`)}`,
+  ),
+  watchRollOut: look((workload: AdvisedWorkload) => onWorkload(workload, "rollout status")),
+  upgradePlainRedis: change(({ namespace, kind, name }: AdvisedWorkload, container: string, image: string) =>
+    inNamespace(namespace, shell`set image ${`${kind}/${name}`} ${`${container}=${image}`}`),
+  ),
+  /** @param patch a list is a JSON patch */
+  addArguments: change((workload: AdvisedWorkload, patch: object, waitingPod: string) => {
+    const type = Array.isArray(patch) ? ["--type=json"] : [];
+    const add = onWorkload(workload, "patch", ...type, shell`-p ${JSON.stringify(patch)}`);
+    // A StatefulSet does not replace a pod that is not Ready.
+    const all =
+      workload.kind === "statefulset" ? say`${add} && ${inNamespace(workload.namespace, shell`delete pod ${waitingPod}`)}` : add;
+    return say`Add these arguments to your manifest, or run: ${all}`;
+  }),
+  stayOnePod: change(
+    (workload: AdvisedWorkload) =>
+      say`Or stay one pod, which restarts from its files: ${onWorkload(workload, "annotate --overwrite", `${ANNOTATION.adoption}=restart ${ANNOTATION.replicas}-`)}`,
+  ),
+  doWithoutClaims: change(
+    (workload: AdvisedWorkload, volume: string) =>
+      say`Or keep the data only in the pods: ${onWorkload(workload, "annotate --overwrite", shell`${`${ANNOTATION.emptyDir}=${volume}`}`)}`,
+  ),
+  returnToNewerData: change(
+    (workload: AdvisedWorkload, cluster: string) =>
+      say`To go on with the newer data: ${onWorkload(workload, "annotate", shell`${`${ANNOTATION.cluster}=${cluster}`}`)}`,
+  ),
+  giveUpNewerData: change(
+    (namespace: string, claims: readonly string[]) =>
+      say`to give it up: ${inNamespace(namespace, "delete pvc", ...wordsOf(claims))}`,
+  ),
+  keepPlainData: change(({ namespace, cluster }: GroupId, plainPod: string, claims: readonly string[]) => {
+    const what = `To keep the data of ${plainPod}, delete the pods of the group and their data`;
+    if (claims.length === 0) return what;
+    const deleteClaims = inNamespace(namespace, "delete pvc", ...wordsOf(claims), "--wait=false");
+    return say`${what}: ${deleteClaims}; ${inNamespace(namespace, shell`delete pods -l ${`${LABEL.cluster}=${cluster}`}`)}`;
+  }),
+};

@@ -1,0 +1,72 @@
+/** Advice that sends a command to one server. */
+import type { GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
+import { REDIS_PORT } from "../names.ts";
+import { MIB } from "../pod-remarks.ts";
+import { shell } from "../shell.ts";
+import { change, command, look, say, type Wording } from "./advice.ts";
+import { inNamespace } from "./kubectl.ts";
+
+/** How a client in the pod of a plain Redis reaches its server. */
+interface PlainAccess extends Pick<OutsiderFact, "container" | "open" | "hasTls"> {
+  readonly port: number;
+  readonly isValkey: boolean;
+}
+
+export interface AdvisedServer {
+  readonly group: GroupId;
+  readonly pod: string;
+  /** absent: the pod is a member of the group */
+  readonly plain?: PlainAccess;
+}
+
+export function serverOf({ group, outsiders }: GroupFacts, pod: string): AdvisedServer {
+  const outsider = outsiders.find((one) => one.pod === pod);
+  if (outsider === undefined) return { group, pod };
+  const { redis, address } = outsider;
+  const isValkey = redis.state === "up" && redis.version.startsWith("valkey");
+  return { group, pod, plain: { ...outsider, port: address.port, isValkey } };
+}
+
+/** The client asks for a password, because the API server logs the arguments of `kubectl exec`. */
+function onServer({ group: { namespace, cluster }, pod, plain }: AdvisedServer, words: string): Wording {
+  if (plain === undefined) return command(shell`redis-ha cli ${namespace}/${cluster} --pod ${pod} --`, words);
+  const { container, open, hasTls, port, isValkey } = plain;
+  const parts = [
+    open ? shell`exec ${pod}` : shell`exec -it ${pod}`,
+    container !== undefined && shell`-c ${container}`,
+    isValkey ? "-- valkey-cli" : "-- redis-cli",
+    port !== REDIS_PORT && `-p ${port}`,
+    // The connection does not leave the pod, and only the user knows where its CA is.
+    hasTls === true && "--tls --insecure",
+    !open && "--askpass",
+  ];
+  return inNamespace(namespace, ...parts.filter((part) => part !== false), words);
+}
+
+const valueWord = (value: string): string => (/^[\w .-]*$/.test(value) && !/^\S+$/.test(value) ? `"${value}"` : shell`${value}`);
+
+export const ON_SERVERS = {
+  followOtherSource: change((server: AdvisedServer, ip: string, port: number) =>
+    onServer(server, shell`replicaof ${ip} ${port}`),
+  ),
+  acceptNewValue: change(
+    (old: AdvisedServer, setting: string, value: string) =>
+      say`To go on with its value, run: ${onServer(old, `${shell`config set ${setting}`} ${valueWord(value)}`)}`,
+  ),
+  giveUpUser: change(
+    (old: AdvisedServer, user: string) =>
+      say`Take out of that user's rules what the new server does not know. To give the user up instead, run: ${onServer(old, shell`acl deluser ${user}`)}`,
+  ),
+  listModules: look((server: AdvisedServer) => onServer(server, "module list")),
+  setReplicaBuffer: change((server: AdvisedServer, bytes: number) => {
+    const set = onServer(server, `config set client-output-buffer-limit "replica ${Math.floor(bytes / MIB)}mb 0 0"`);
+    return say`raise the limit, also in your manifest: ${set}`;
+  }),
+  askMaster: look(({ namespace, cluster }: GroupId, words: string) =>
+    command(shell`redis-ha cli ${namespace}/${cluster} --`, words),
+  ),
+  // Redis tries again by itself only at its next save point, which can be an hour away.
+  makeRoomForSave: change(
+    (server: AdvisedServer) => say`free space on its volume, or enlarge it. Then save again: ${onServer(server, "bgsave")}`,
+  ),
+};

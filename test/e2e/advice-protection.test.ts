@@ -1,0 +1,130 @@
+/** Follows the advice that lets a group survive more (test/advice/README.md). */
+import { expect } from "vitest";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ANNOTATION, DEPLOYMENT, GUARD_PORT } from "../../model/names.ts";
+import { heal, nodeNames, partition } from "../../scripts/cluster/cluster.ts";
+import { SYSTEM, signal } from "../../scripts/driver/k8s.ts";
+import { type Cache, IN_GROUP, nameOf, ON_CLAIMS } from "../advice/cache.ts";
+import { follow, followByHand } from "../advice/follow.ts";
+import { outputOf, untilPassed, untilPrinted, untilSlowly } from "../advice/printed.ts";
+import { LONG, sideBySide, withCache } from "../advice/rows.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { filter, unfilter } from "./lib/firewall.ts";
+import { keepHandlerOutside } from "./lib/handlers.ts";
+import { scaleRedisHa, untilWebhookAnswers, webhookPods } from "./lib/installation.ts";
+import { test } from "./lib/scenario.ts";
+
+const nodes = (): string[] => nodeNames({ name: ownCluster() });
+
+sideBySide("protection", 3, {
+  async "too few pods, none to promote, and a pod that hangs"(cache) {
+    const { k8s, namespace } = cache;
+    const risks = outputOf("status", `${namespace}/cache`, "--json");
+    await cache.start({ pod: { terminationGracePeriodSeconds: 15 } });
+    const ofOne = await untilPrinted(risks, ADVICE.runRedisPods(3).text);
+    await cache.scale(2);
+    const ofTwo = await untilPrinted(risks, ADVICE.runSentinels(3, false).text);
+    // All three pieces ask for the same change.
+    await followByHand(ADVICE.addPodsForGuard(), cache.doctor, () => cache.scale(3));
+    await followByHand(ADVICE.runRedisPods(3), ofOne, () => cache.scale(3));
+    await followByHand(ADVICE.runSentinels(3, false), ofTwo, () => cache.scale(3));
+    await untilPassed(namespace, "guard");
+    const survivesOnePod = (): Promise<void> =>
+      untilSlowly("no risk from one pod", async () => expect(await risks()).not.toContain("if one pod is lost"));
+    await survivesOnePod();
+
+    const replicas = await cache.pods("replica");
+    const setPriority = async (value: string): Promise<void> => {
+      for (const { status } of replicas)
+        await cache.untilReply(status?.podIP ?? "", "OK", "config", "set", "replica-priority", value);
+    };
+    await setPriority("0");
+    await followByHand(ADVICE.allowPromotion(), risks, () => setPriority("100"));
+    await survivesOnePod();
+
+    const hanging = nameOf(replicas[0]);
+    await signal(k8s, namespace, hanging, "redis", "SIGSTOP");
+    await followByHand(ADVICE.repairPods([hanging]), cache.events, () => cache.kubectl("delete", "pod", hanging));
+    await cache.untilPods(3);
+    await survivesOnePod();
+    await cache.expectKeys();
+  },
+
+  async "no guard, too many replicas for a write, and a closed port"(cache) {
+    const { k8s, namespace } = cache;
+    const withoutGuard = { ...IN_GROUP, [ANNOTATION.guard]: "disabled" };
+    await cache.start({ annotations: { ...withoutGuard, [ANNOTATION.minReplicasToWrite]: "2" } }, 3);
+    const printed = await untilPrinted(cache.doctor, ADVICE.addReplica(true).text);
+    await followByHand(ADVICE.addReplica(true), printed, () =>
+      cache.apply({ annotations: withoutGuard, spec: { replicas: 3, paused: true } }),
+    );
+    await followByHand(ADVICE.enableGuard(), printed, () => cache.rollOut({}, 3));
+    await untilPassed(namespace, "guard");
+    expect(await cache.doctor()).not.toContain("if one pod is lost");
+
+    const rules = (await cache.pods()).map(
+      ({ status }) => `ip daddr ${status?.podIP} tcp dport ${GUARD_PORT} reject with tcp reset`,
+    );
+    const open = (): Promise<unknown> => Promise.all(nodes().map((node) => unfilter(k8s, node)));
+    for (const node of nodes()) await filter(k8s, node, rules);
+    await followByHand(ADVICE.openGuardPort(), cache.doctor, open).finally(open);
+    await untilPassed(namespace, "guard");
+    await cache.expectKeys();
+  },
+
+  async "sentinels in separate pods"(cache) {
+    const sentinels = cache.other("deployment", "sentinels");
+    await sentinels.apply({ annotations: { ...IN_GROUP, [ANNOTATION.role]: "sentinel" } });
+    await cache.start({ annotations: { ...IN_GROUP, [ANNOTATION.sentinel]: "none" } }, 2);
+    await followByHand(ADVICE.useSidecarSentinels(), cache.doctor, async () => {
+      await cache.rollOut({}, 2);
+      await sentinels.scale(0);
+    });
+    await cache.expectMended();
+    expect(await cache.doctor()).not.toContain("separate pods");
+  },
+});
+
+test("pods on one node", LONG, async ({ k8s }) => {
+  const [, second = "", ...others] = nodes();
+  const untilApart = (pods: Cache["pods"]): Promise<void> =>
+    untilSlowly("pods on two nodes", async () =>
+      expect(new Set((await pods()).flatMap(({ spec }) => spec?.nodeName ?? [])).size).toBe(2),
+    );
+  await k8s.kubectl(["cordon", second, ...others]);
+  await withCache(k8s, async (cache) => {
+    for (const step of ["restart", "status"])
+      await k8s.kubectl(["-n", SYSTEM, "rollout", step, "deployment", DEPLOYMENT.webhook]);
+    await cache.start({}, 2);
+    const printed = await untilPrinted(cache.doctor, ADVICE.uncordon(second).text);
+    await follow(ADVICE.uncordon(second), printed);
+    await follow(ADVICE.spreadOwnPods(SYSTEM, DEPLOYMENT.webhook), printed);
+    await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", DEPLOYMENT.webhook]);
+    await scaleRedisHa(k8s, 2);
+    await untilApart(() => webhookPods(k8s));
+    await untilApart(() => cache.pods());
+    await cache.expectMended();
+  }).finally(() => k8s.kubectl(["uncordon", second, ...others]));
+});
+
+test("a StatefulSet's pod and volume on a lost node", LONG, async ({ k8s }) => {
+  await withCache(k8s, async (space) => {
+    const cache = space.other("statefulset");
+    const tolerations = [
+      { key: "node.kubernetes.io/unreachable", operator: "Exists", effect: "NoExecute", tolerationSeconds: 1 },
+    ];
+    const byNode = Map.groupBy(await cache.start({ ...ON_CLAIMS, pod: { tolerations } }, 3), ({ spec }) => spec?.nodeName ?? "");
+    const [node = "", [lone] = []] = [...byNode].find(([, pods]) => pods.length === 1) ?? [];
+    await keepHandlerOutside(k8s, node);
+    await partition(node, { name: ownCluster() });
+    try {
+      await follow(ADVICE.deleteLostClaim(cache.namespace, `data-${nameOf(lone)}`), cache.events);
+      await follow(ADVICE.forceDeletePod(cache.namespace, nameOf(lone)), cache.events);
+      await cache.untilPods(3);
+      await cache.expectMended();
+    } finally {
+      await heal(node, { name: ownCluster() });
+      await untilWebhookAnswers(k8s);
+    }
+  });
+});

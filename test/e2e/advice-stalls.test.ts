@@ -1,0 +1,81 @@
+import type { Advice } from "../../model/advice/advice.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { CLAIM_SPEC } from "../adoption-table.ts";
+import { type Cache, type Manifest, onVolume, REDIS_7 } from "../advice/cache.ts";
+import { follow, followByHand } from "../advice/follow.ts";
+import { untilAdvised, untilPrinted } from "../advice/printed.ts";
+import { sideBySide } from "../advice/rows.ts";
+
+/** Starts a group, and rolls a faulty manifest out. Without `mend`, the user corrects that manifest. */
+const followAfter =
+  (advice: Advice, faulty: Manifest, mend = (cache: Cache): Promise<unknown> => cache.apply({})) =>
+  async (cache: Cache): Promise<void> => {
+    await cache.start();
+    await cache.apply(faulty);
+    await followByHand(advice, cache.events, () => mend(cache));
+    await cache.untilRolledOut(1);
+    await cache.expectMended(advice);
+  };
+
+const mounting = (source: object): Manifest => ({
+  pod: { volumes: [{ name: "more", ...source }] },
+  server: { volumeMounts: [{ name: "more", mountPath: "/more" }] },
+});
+const WRONG_IMAGE = { server: { image: `${REDIS_7}.99`, imagePullPolicy: "Never" } };
+
+sideBySide("a stalled roll-out", 13, {
+  image: followAfter(ADVICE.correctImage(), WRONG_IMAGE),
+  requests: followAfter(ADVICE.makeRoomOnNodes(), { server: { resources: { requests: { cpu: "900" } } } }),
+  nodeSelector: followAfter(ADVICE.provideFittingNode(), { pod: { nodeSelector: { disk: "absent" } } }),
+  gate: followAfter(ADVICE.removeSchedulingGates(), { pod: { schedulingGates: [{ name: "example.com/never" }] } }),
+  probe: followAfter(ADVICE.correctProbe(), { server: { readinessProbe: { tcpSocket: { port: 6380 } } } }),
+  volume: followAfter(ADVICE.correctVolume(), mounting({ hostPath: { path: "/absent", type: "Directory" } })),
+  securityContext: followAfter(ADVICE.correctContainer(), {
+    sidecar: { name: "helper", securityContext: { runAsNonRoot: true, runAsUser: 0 } },
+  }),
+  account: followAfter(ADVICE.changeTemplateOrRule(), { pod: { serviceAccountName: "absent" } }),
+  ConfigMap: followAfter(ADVICE.provideSecretOrConfigMap(), mounting({ configMap: { name: "late" } }), (cache) =>
+    cache.kubectl("create", "configmap", "late"),
+  ),
+
+  async claim(cache) {
+    await cache.apply(onVolume({ persistentVolumeClaim: { claimName: "late" } }));
+    await followByHand(ADVICE.provideClaim(), cache.events, () =>
+      cache.applyObject("v1", "PersistentVolumeClaim", "late", CLAIM_SPEC),
+    );
+    await cache.untilPods(1);
+    await cache.fill();
+  },
+
+  async quota(cache) {
+    await cache.applyObject("v1", "ResourceQuota", "pods", { hard: { pods: "1" } });
+    await cache.start();
+    await cache.change("rollout restart");
+    await followByHand(ADVICE.raiseQuota(), cache.events, () =>
+      cache.applyObject("v1", "ResourceQuota", "pods", { hard: { pods: "2" } }),
+    );
+    await cache.untilRolledOut(1);
+    await cache.expectMended(ADVICE.raiseQuota());
+  },
+
+  async "the image of a StatefulSet"(space) {
+    const cache = space.other("statefulset");
+    await cache.start({}, 2);
+    await cache.apply({ ...WRONG_IMAGE, spec: { replicas: 2 } });
+    await followByHand(ADVICE.correctImage(), cache.events, () => cache.apply({ spec: { replicas: 2 } }));
+    await follow(ADVICE.replaceWaitingPod(cache.namespace, "cache-1"), cache.events);
+    await cache.untilRolledOut(2);
+    await cache.expectMended(ADVICE.correctImage());
+  },
+
+  async "a LimitRange that refuses all pods of a StatefulSet"(space) {
+    const cache = space.other("statefulset");
+    await cache.applyObject("v1", "LimitRange", "least", { limits: [{ type: "Container", min: { cpu: "150m" } }] });
+    await cache.apply({});
+    await untilPrinted(cache.events, "Stalled");
+    await untilAdvised(cache.namespace, "setInjectedResources");
+    await follow(ADVICE.setInjectedResources(cache.workload, "cpu=150m"), cache.events);
+    await cache.untilPods(1);
+    await cache.fill();
+  },
+});
