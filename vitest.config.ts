@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { AloneLast } from "./scripts/file-order.ts";
 
@@ -6,6 +8,18 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 
 /** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
+
+const UNIT = { setupFiles: ["test/seed.ts"], testTimeout: 60_000 };
+const UNIT_FILES = "test/{unit,scenarios,simulation}/**/*.test.ts";
+
+/**
+ * Most unit files take less time than loading their modules, so they share a process. A file gets its own if it replaces a
+ * module, the clock or another part of the process, or measures its memory.
+ */
+const NEEDS_OWN_PROCESS = /\bvi\.|memoryUsage|\bgc\b|\benv\.\w+ = |process\.(chdir|on)\b/;
+const ISOLATED = globSync(UNIT_FILES, { cwd: import.meta.dirname }).filter((file) =>
+  NEEDS_OWN_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
+);
 
 /** How many clusters run the cluster tests side by side (docs/design/build.md). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
@@ -20,15 +34,8 @@ export default defineConfig({
     maxWorkers: 3,
     sequence: { sequencer: AloneLast },
     projects: [
-      {
-        test: {
-          name: "unit",
-          include: ["test/{unit,scenarios,simulation}/**/*.test.ts"],
-          exclude: [PROCESSES, SEEDS],
-          setupFiles: ["test/seed.ts"],
-          testTimeout: 60_000,
-        },
-      },
+      { test: { ...UNIT, name: "unit", include: [UNIT_FILES], exclude: [PROCESSES, SEEDS, ...ISOLATED], isolate: false } },
+      { test: { ...UNIT, name: "unit-isolated", include: ISOLATED, exclude: [PROCESSES, SEEDS] } },
       {
         test: {
           name: "simulation",

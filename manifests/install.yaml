@@ -576,7 +576,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.3.0
+          image: registry.invalid/redis-ha:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -703,14 +703,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.3.0
+          image: registry.invalid/redis-ha:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
             - --no-handlers
           env:
             - name: REDIS_HA_BOOT_IMAGE
-              value: registry.invalid/redis-ha-boot:0.3.0
+              value: registry.invalid/redis-ha-boot:0.4.0
             - name: POD_NAME
               valueFrom:
                 fieldRef:

@@ -88,18 +88,18 @@ export const STAGES: Readonly<Record<string, Stage>> = {
       all: vitest("simulation", "verbose"),
     },
   },
-  unit: { what: "unit tests, scenarios", limitMinutes: 25, from: { quick: vitest("unit", "default") } },
+  unit: { what: "unit tests, scenarios", limitMinutes: 25, from: { quick: vitest("unit*", "default") } },
   monitoring: {
     what: "the alert rules, with promtool",
     limitMinutes: 10,
     from: { ci: program(["test/monitoring/main.ts"]) },
   },
-  // The next four stages use little CPU, so they run two at a time (docs/design/build.md).
+  // The next four stages use little CPU, so they run side by side (docs/design/build.md).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
-    inBackgroundUntil: "protocol",
-    from: { all: vitest("conformance", "verbose") },
+    inBackgroundUntil: "boot",
+    from: { ci: vitest("conformance", "verbose") },
   },
   page: {
     what: "the page in a real Chromium",
@@ -152,7 +152,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   },
   cluster: {
     what: "groups on a real Kubernetes cluster",
-    limitMinutes: 120,
+    limitMinutes: 240,
     from: { core: onCluster(CORE_ON_CLUSTER), ci: onCluster(CI_ON_CLUSTER), all: vitest("cluster", "verbose") },
   },
 };

@@ -112,7 +112,7 @@ const FILES: readonly string[] = [
 const missing = FILES.filter((file) => !existsSync(join(ROOT, file)));
 if (missing.length > 0) throw new Error(`these tests do not exist: ${missing.join(", ")}`);
 // One project at a time: vitest refuses to run projects with different numbers of workers together.
-for (const project of ["unit", "process", "hostile", "boot", "cluster"]) {
+for (const project of ["unit*", "process", "hostile", "boot", "cluster"]) {
   const command = [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--project", project, ...FILES];
   if (spawnSync(process.execPath, command, { cwd: ROOT, stdio: "inherit" }).status !== 0) process.exitCode = 1;
 }

@@ -1,6 +1,6 @@
 /** Asks Vitest which test files a project has. This loads no test and starts no cluster. */
 import { execFile } from "node:child_process";
-import { join, relative } from "node:path";
+import { join, matchesGlob, relative } from "node:path";
 import { promisify } from "node:util";
 
 export const VITEST = join(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
@@ -23,7 +23,7 @@ export async function testFiles(root: string, project: string, filter: readonly 
   const listing = listings.get(root) ?? list(root);
   listings.set(root, listing);
   return (await listing)
-    .filter(({ projectName }) => projectName === project)
+    .filter(({ projectName = "" }) => matchesGlob(projectName, project))
     .map(({ file }) => relative(root, file))
     .filter((file) => filter.length === 0 || filter.some((part) => file.toLowerCase().includes(part.toLowerCase())))
     .sort();

@@ -54,11 +54,15 @@ beforeAll(async () => {
   // A build beside running groups would take their CPU time.
   const images = await buildProjectImages();
   examples = join(await installCommit(cluster.k8s, cluster.name, RELEASE), "manifests", "examples");
-  for (const example of EXAMPLES.filter((one) => existsSync(fileOf(one)))) {
-    const group = await startExample(example);
-    await seed(group, "old", KEYS, RELEASE, EXPECTED.replicas);
-    running.set(example.file, { group, master: (await group.master()).name, history: await group.history() });
-  }
+  const remaining = EXAMPLES.filter((one) => existsSync(fileOf(one))).values();
+  const startRemaining = async () => {
+    for (const example of remaining) {
+      const group = await startExample(example);
+      await seed(group, "old", KEYS, RELEASE, EXPECTED.replicas);
+      running.set(example.file, { group, master: (await group.master()).name, history: await group.history() });
+    }
+  };
+  await Promise.all([startRemaining(), startRemaining()]);
   await installFromSources(cluster.k8s, cluster.name, images);
 });
 
