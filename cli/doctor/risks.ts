@@ -93,7 +93,7 @@ function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isJudged: bo
         "warning",
         "quorum",
         `${name} has ${count} sentinels. If one fails, no master can be elected`,
-        count === 1 && sentinels[0] === some ? grow : ADVICE.scale(ofSentinels, 3),
+        count === 1 && sentinels[0] === some ? grow : ADVICE.setReplicas(ofSentinels, 3),
       ),
     );
   else if (count % 2 === 0 && count > 0)
@@ -102,7 +102,7 @@ function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isJudged: bo
         "hint",
         "quorum",
         `${name} has ${count} sentinels. ${count - 1} sentinels tolerate as many failures`,
-        ADVICE.scale(ofSentinels, count - 1),
+        ADVICE.setReplicas(ofSentinels, count - 1),
       ),
     );
   if (redis.length > 1 && sentinels.some((pod) => redis.every((one) => one.pod !== pod)))

@@ -9,6 +9,10 @@ import { type AdvisedWorkload, inNamespace, onWorkload, setAnnotation } from "./
 export const ON_PROTECTION = {
   growToThree: change((workload: AdvisedWorkload) => onWorkload(workload, "annotate", `${ANNOTATION.replicas}=3`)),
   scale: change((workload: AdvisedWorkload, replicas: number) => onWorkload(workload, "scale", `--replicas=${replicas}`)),
+  setReplicas: change(
+    (workload: AdvisedWorkload, replicas: number) =>
+      say`${onWorkload(workload, "scale", `--replicas=${replicas}`)}   (also in your manifest, or the next apply undoes it)`,
+  ),
   requireSpread: change(
     (workload: AdvisedWorkload) =>
       say`${setAnnotation(workload, ANNOTATION.spread, "require")}   (then a pod stays Pending until another node has room; use at least two nodes)`,

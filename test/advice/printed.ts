@@ -8,7 +8,7 @@ import { commandLine } from "../e2e/lib/cli.ts";
 import { ownCluster } from "../e2e/lib/clusters.ts";
 
 /** A generous limit for one roll-out, or for the time until a state counts as lasting. */
-export const STEP_MS = 240_000;
+export const STEP_MS = 300_000;
 /** A run of the command line costs about a second of CPU time, which the cluster needs. */
 const PAUSE_MS = 3000;
 

@@ -5,7 +5,7 @@ import { ANNOTATION, MARK } from "../../model/names.ts";
 import { MIB } from "../../model/pod-remarks.ts";
 import { IN_GROUP } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
-import { doctor, untilAdvised, untilPassed } from "../advice/printed.ts";
+import { doctor, untilAdvised, untilPassed, untilPrinted } from "../advice/printed.ts";
 import { LONG, withCache } from "../advice/rows.ts";
 import { test } from "./lib/scenario.ts";
 
@@ -61,7 +61,7 @@ test.concurrent("a careless Deployment becomes a sound one", LONG, async ({ k8s 
         maxUnavailable: 1,
         selector: { matchLabels: { app: "cache" } },
       });
-    await cache.kubectl("wait", "--for=delete", "poddisruptionbudget/cache-redis-ha", "--timeout=60s");
+    await untilPrinted(cache.events, "cache-redis-ha selects no pods");
     await cache.kubectl("patch", "service", "cache-master", "-p", '{"spec":{"type":"NodePort","externalTrafficPolicy":"Local"}}');
     const ofObjects = await untilAdvised(namespace, "deleteBudgets", "routeThroughAllNodes");
     await follow(ADVICE.deleteBudgets(namespace, ["second"]), ofObjects);
@@ -89,7 +89,8 @@ test.concurrent(
       };
       await cache.startPlain(manifest);
       await cache.kubectl("annotate", "statefulset", "cache", `${ANNOTATION.cluster}=cache`, `${ANNOTATION.auth}=container`);
-      await cache.untilRolledOut(1);
+      await cache.untilRolledOut(2);
+      await cache.scale(1);
 
       // Only the server can tell that this container sets no password.
       const printed = await untilAdvised(namespace, "growToThree", "startPodsInParallel", "readAboutAddingPassword");
@@ -115,9 +116,9 @@ test.concurrent("two pods of an earlier release become three of this one", LONG,
     await cache.fill();
     // The mark is a stand-in for an earlier release.
     await cache.kubectl("annotate", "pods", "--all", "--overwrite", `${MARK.status}={"version":"0.0.9"}`);
-    const printed = await untilAdvised(namespace, "injectAgain", "scale");
+    const printed = await untilAdvised(namespace, "injectAgain", "setReplicas");
     await follow(ADVICE.injectAgain(cache.workload), printed);
-    await follow(ADVICE.scale(cache.workload, 3), printed);
+    await follow(ADVICE.setReplicas(cache.workload, 3), printed);
     await cache.untilRolledOut(3);
     await untilPassed(namespace, "version");
     await cache.expectKeys();
