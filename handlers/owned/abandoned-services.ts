@@ -288,7 +288,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
       reason: REASON.ServiceGivenBack,
       message:
         `the group ${labels[LABEL.cluster]} has no pods any more, and ${owner.kind} ${owner.name} ${workload ? "runs without redis-ha" : "was replaced"}. ` +
-        `Service ${name} now selects ${selectorText({ matchLabels: selector })} and leads to ${pods}. Data that only the last master ${record.pod} had in memory is lost.`,
+        `Service ${name} now selects ${selectorText({ matchLabels: selector })} and leads to ${pods}. Unless it was copied first, data that only the last master ${record.pod} had in memory is lost.`,
       namespace,
       ...(labels[LABEL.cluster] === undefined ? {} : { cluster: labels[LABEL.cluster] }),
       involved: [refOf("v1", "Service", service), ...(workload ? [refOf("apps/v1", owner.kind, workload)] : [])],

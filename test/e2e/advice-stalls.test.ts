@@ -33,7 +33,9 @@ sideBySide("a stalled roll-out", 13, {
   securityContext: followAfter(ADVICE.correctContainer(), {
     sidecar: { name: "helper", securityContext: { runAsNonRoot: true, runAsUser: 0 } },
   }),
-  account: followAfter(ADVICE.changeTemplateOrRule(), { pod: { serviceAccountName: "absent" } }),
+  account: followAfter(ADVICE.changeTemplateOrRule(), { pod: { serviceAccountName: "absent" } }, (cache) =>
+    cache.apply({ pod: { serviceAccountName: "default" } }),
+  ),
   ConfigMap: followAfter(ADVICE.provideSecretOrConfigMap(), mounting({ configMap: { name: "late" } }), (cache) =>
     cache.kubectl("create", "configmap", "late"),
   ),
