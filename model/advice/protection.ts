@@ -56,7 +56,7 @@ export const ON_PROTECTION = {
     (count: number, hasQuorum: boolean) =>
       `run ${count} pods with a sentinel${hasQuorum ? `, or lower ${ANNOTATION.quorum}` : ""}`,
   ),
-  allowPromotion: change(() => "give a replica a priority above 0"),
+  allowPromotion: change(() => `give a replica a priority above 0 in its manifest (${ANNOTATION.priority})`),
   addReplica: change((hasMinimum: boolean) => `add a replica${hasMinimum ? `, or lower ${ANNOTATION.minReplicasToWrite}` : ""}`),
   uncordon: change(
     (node: string) =>

@@ -6,7 +6,7 @@ import { heal, nodeNames, partition } from "../../scripts/cluster/cluster.ts";
 import { SYSTEM, signal } from "../../scripts/driver/k8s.ts";
 import { type Cache, IN_GROUP, nameOf, ON_CLAIMS } from "../advice/cache.ts";
 import { follow, followByHand } from "../advice/follow.ts";
-import { outputOf, untilPassed, untilPrinted, untilSlowly } from "../advice/printed.ts";
+import { untilPassed, untilPrinted, untilSlowly } from "../advice/printed.ts";
 import { LONG, sideBySide, withCache } from "../advice/rows.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
@@ -16,37 +16,28 @@ import { test } from "./lib/scenario.ts";
 
 const nodes = (): string[] => nodeNames({ name: ownCluster() });
 
+const untilOnePodIsSpare = (cache: Cache): Promise<void> =>
+  untilSlowly("no risk from one pod", async () => expect(await cache.status()).not.toContain("if one pod is lost"));
+
 sideBySide("protection", 3, {
-  async "too few pods, none to promote, and a pod that hangs"(cache) {
+  async "too few pods, and a pod that hangs"(cache) {
     const { k8s, namespace } = cache;
-    const risks = outputOf("status", `${namespace}/cache`, "--json");
     await cache.start({ pod: { terminationGracePeriodSeconds: 15 } });
-    const ofOne = await untilPrinted(risks, ADVICE.runRedisPods(3).text);
+    const ofOne = await untilPrinted(cache.status, ADVICE.runRedisPods(3).text);
     await cache.scale(2);
-    const ofTwo = await untilPrinted(risks, ADVICE.runSentinels(3, false).text);
+    const ofTwo = await untilPrinted(cache.status, ADVICE.runSentinels(3, false).text);
     // All three pieces ask for the same change.
     await followByHand(ADVICE.addPodsForGuard(), cache.doctor, () => cache.scale(3));
     await followByHand(ADVICE.runRedisPods(3), ofOne, () => cache.scale(3));
     await followByHand(ADVICE.runSentinels(3, false), ofTwo, () => cache.scale(3));
     await untilPassed(namespace, "guard");
-    const survivesOnePod = (): Promise<void> =>
-      untilSlowly("no risk from one pod", async () => expect(await risks()).not.toContain("if one pod is lost"));
-    await survivesOnePod();
+    await untilOnePodIsSpare(cache);
 
-    const replicas = await cache.pods("replica");
-    const setPriority = async (value: string): Promise<void> => {
-      for (const { status } of replicas)
-        await cache.untilReply(status?.podIP ?? "", "OK", "config", "set", "replica-priority", value);
-    };
-    await setPriority("0");
-    await followByHand(ADVICE.allowPromotion(), risks, () => setPriority("100"));
-    await survivesOnePod();
-
-    const hanging = nameOf(replicas[0]);
+    const hanging = nameOf((await cache.pods("replica"))[0]);
     await signal(k8s, namespace, hanging, "redis", "SIGSTOP");
     await followByHand(ADVICE.repairPods([hanging]), cache.events, () => cache.kubectl("delete", "pod", hanging));
     await cache.untilPods(3);
-    await survivesOnePod();
+    await untilOnePodIsSpare(cache);
     await cache.expectKeys();
   },
 
@@ -60,7 +51,7 @@ sideBySide("protection", 3, {
     );
     await followByHand(ADVICE.enableGuard(), printed, () => cache.rollOut({}, 3));
     await untilPassed(namespace, "guard");
-    expect(await cache.doctor()).not.toContain("if one pod is lost");
+    await untilOnePodIsSpare(cache);
 
     const rules = (await cache.pods()).map(
       ({ status }) => `ip daddr ${status?.podIP} tcp dport ${GUARD_PORT} reject with tcp reset`,
@@ -70,6 +61,17 @@ sideBySide("protection", 3, {
     await followByHand(ADVICE.openGuardPort(), cache.doctor, open).finally(open);
     await untilPassed(namespace, "guard");
     await cache.expectKeys();
+  },
+
+  async "no replica that may be promoted"(cache) {
+    const readers = cache.other("deployment", "readers");
+    const withPriority = (priority: string): Promise<unknown> =>
+      readers.rollOut({ annotations: { ...IN_GROUP, [ANNOTATION.priority]: priority } }, 2);
+    await cache.start();
+    await withPriority("0");
+    await followByHand(ADVICE.allowPromotion(), cache.status, () => withPriority("100"));
+    await untilOnePodIsSpare(cache);
+    await cache.expectMended();
   },
 
   async "sentinels in separate pods"(cache) {
