@@ -78,7 +78,7 @@ test("with --only-namespaces a group without all rights gets no master, until th
     expect(await doctor()).not.toMatch(/rights:|security:/);
     const inSpace = (...words: string[]) => k8s.kubectl(["-n", space.namespace, ...words]);
     expect((await inSpace("scale", "deployment", "cache", "--replicas=2", "--dry-run=server")).stderr, "it is checked").toMatch(
-      /^Warning: spec.replicas: from 3 to 2: [^\n]*\nWarning: to keep the pods [^\n]*\n$/,
+      /^Warning: spec.replicas: from 3 to 2: [^\n]*\n$/,
     );
     // Only the default installation takes over a Service that does not name the group.
     await inSpace("create", "service", "clusterip", "cache", "--tcp=6379");
