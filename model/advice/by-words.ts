@@ -23,6 +23,8 @@ const HELP: readonly (readonly [RegExp, Advice])[] = [
   [/FailedMount|FailedAttachVolume/, ADVICE.correctVolume()],
   [/FailedCreatePodSandBox|NetworkNotReady/, ADVICE.checkNodeNetwork()],
   [/Create\w*Error|RunContainerError|StartError/, ADVICE.correctContainer()],
+  // The probes that redis-ha adds only connect. They fail in this way if the server hangs, and then no probe needs a change.
+  [/probe failed: dial tcp \S+ i\/o timeout/, ADVICE.findWhatBlocks()],
   [/probe (failed|errored)|failed \w+ probe/i, ADVICE.correctProbe()],
   [/NodeNotReady|TaintManager|PodGC|node shutdown|^NotReady/, ADVICE.bringNodeBack()],
   [/ReadinessGatesNotReady/, ADVICE.checkReadinessGate()],

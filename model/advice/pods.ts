@@ -89,4 +89,5 @@ export const ON_PODS = {
     const selector = Object.entries(labels).map(([key, value]) => shell`${key}=${value}`);
     return inNamespace(namespace, "get", what, ...(selector.length === 0 ? [] : ["-l", selector.join()]));
   }),
+  findWhatBlocks: look(() => "the server accepts no connections, so check its node, its CPU limit, and a command that blocks it"),
 };

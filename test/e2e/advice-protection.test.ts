@@ -35,7 +35,7 @@ sideBySide("protection", 3, {
 
     const hanging = nameOf((await cache.pods("replica"))[0]);
     await signal(k8s, namespace, hanging, "redis", "SIGSTOP");
-    await followByHand(ADVICE.repairPods([hanging]), cache.events, () => cache.kubectl("delete", "pod", hanging));
+    await followByHand(ADVICE.repairPods([hanging]), cache.status, () => cache.kubectl("delete", "pod", hanging));
     await cache.untilPods(3);
     await untilOnePodIsSpare(cache);
     await cache.expectKeys();

@@ -22,7 +22,7 @@ const CELL: Cell = { kind: "StatefulSet", strategy: "Parallel", pods: 1, storage
 
 /** A new group of three pods, without a password. */
 function manifest(): string {
-  const workload = plainWorkload(CELL);
+  const workload = plainWorkload(CELL, { args: [] });
   const annotations = { [ANNOTATION.cluster]: "cache", [ANNOTATION.auth]: "none" };
   return stringify({
     ...workload,
