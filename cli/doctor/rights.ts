@@ -1,3 +1,4 @@
+/** Asks the API server whether the ServiceAccount of the handlers has the rights that every group needs. */
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { HANDLERS_ACCOUNT, handlersAccount } from "../../model/names.ts";
 import { hasOnlyNamedSecrets } from "../install/named-secrets.ts";

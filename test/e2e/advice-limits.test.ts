@@ -1,6 +1,7 @@
 /** Follows the advice about memory, connections, disks and volumes (test/advice/README.md). */
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ANNOTATION } from "../../model/names.ts";
 import { MIB } from "../../model/pod-remarks.ts";
 import { archiveAt } from "../../scripts/driver/lost-namespace.ts";
 import { giveStoreLogin, KEY_ID, SECRET_KEY, STORE_SECRET, startStore } from "../../scripts/driver/store.ts";
@@ -15,7 +16,7 @@ const sized = (maxmemory: string, limits: object): Manifest => ({
 });
 const PUSH = "return redis.call('rpush', 'jobs', string.rep('x', 100000))";
 
-async function moveToStatefulSet(cache: Cache, annotations: Manifest["annotations"] = IN_GROUP): Promise<void> {
+async function moveToStatefulSet(cache: Cache, annotations: Manifest["annotations"]): Promise<void> {
   await cache.other("statefulset", "store").rollOut({ ...ON_CLAIMS, annotations });
   await cache.change("delete");
   await cache.untilPods(0);
@@ -117,11 +118,16 @@ sideBySide("limits", 4, {
     await cache.expectKeys();
   },
 
-  async "data only in memory"(cache) {
-    await cache.start();
-    await followByHand(ADVICE.useVolumesUnlessCache(), cache.doctor, () => moveToStatefulSet(cache));
+  async "an adopted Redis with its data only in memory"(cache) {
+    await cache.startPlain();
+    await cache.adopt();
+    await cache.untilRolledOut(1);
+    const settings = { ...IN_GROUP, [ANNOTATION.auth]: "none" };
+    await followByHand(ADVICE.useVolumesUnlessCache(), cache.doctor, () => moveToStatefulSet(cache, settings));
     await untilPassed(cache.namespace, "storage");
     const store = cache.other("statefulset", "store");
+    store.service = cache.service;
+    await store.expectKeys();
     await store.scale(0);
     await store.scale(1);
     await store.expectKeys();
