@@ -13,6 +13,10 @@ const ALONE = ["guard-pause", "webhook-rollout", "rights", "rights-used"];
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
   "alerts",
+  "own-file",
+  "pool-rules",
+  "advice-protection",
+  "guides-on-examples",
   "archive",
   "total-outage",
   "versions",

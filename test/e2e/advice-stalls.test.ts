@@ -1,3 +1,4 @@
+/** Follows the advice for a roll-out whose new pod does not start (test/advice/README.md). */
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { CLAIM_SPEC } from "../adoption-table.ts";

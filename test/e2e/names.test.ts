@@ -1,3 +1,4 @@
+/** Clients that reach a replica are seen. own-file.test.ts has the adoptions. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";

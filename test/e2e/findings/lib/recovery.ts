@@ -22,7 +22,8 @@ export async function expectKept(group: Group, kind: "old" | "late"): Promise<vo
 }
 
 export async function save(group: Group, pods: readonly string[]): Promise<void> {
-  for (const pod of pods) await redis(group, pod, "SAVE");
+  // A hand-over that is just ending still cuts the connections to its former master.
+  for (const pod of pods) await waitUntil(`a snapshot of ${pod}`, 15_000, async () => await redis(group, pod, "SAVE"));
 }
 
 /** Checks by the number of keys that the server has the first batch of `write` ("old"), but not the second ("late"). */
