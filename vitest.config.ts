@@ -16,7 +16,7 @@ const UNIT_FILES = "test/{unit,scenarios,simulation}/**/*.test.ts";
  * Most unit files take less time than loading their modules, so they share a process. A file gets its own if it replaces a
  * module, the clock or another part of the process, or measures its memory.
  */
-const NEEDS_OWN_PROCESS = /\bvi\.|memoryUsage|\bgc\b|\benv\.\w+ = |process\.(chdir|on)\b/;
+const NEEDS_OWN_PROCESS = /\bvi\.|node:v8|memoryUsage|\bgc\b|\benv\.\w+ = |process\.(chdir|on)\b/;
 const ISOLATED = globSync(UNIT_FILES, { cwd: import.meta.dirname }).filter((file) =>
   NEEDS_OWN_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
 );
