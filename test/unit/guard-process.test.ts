@@ -55,3 +55,25 @@ test.each([
     await closed;
   }
 });
+
+/** Each task ends at once, and each `await-peers` has news. */
+const QUICK_TASKS = `#!/bin/sh
+case $1 in *peers) echo "task $1" >&2; echo 1 ;; esac
+`;
+
+test("news lead to one reading of the peers, also if that takes less than a tick", { timeout: 90_000 }, async ({
+  onTestFinished,
+}) => {
+  const cwd = mkdtempSync(join(root, "pod-"));
+  writeFileSync(join(cwd, "stat"), "1 (redis-server) S");
+  writeFileSync(join(cwd, "task"), QUICK_TASKS, { mode: 0o755 });
+  const guard = spawn(program, ["self/cwd", "127.0.0.1", "0", "./task"], { cwd });
+  onTestFinished(() => void guard.kill());
+  let log = "";
+  guard.stderr.on("data", (text: Buffer) => {
+    log += text.toString();
+  });
+  const sinceCalm = (): string[] => log.match(/task await-peers.*/s)?.[0].match(/(?<=task )\S+(?=\n)/g) ?? [];
+  await vi.waitFor(() => expect(sinceCalm().length).toBeGreaterThanOrEqual(4), 80_000);
+  expect(sinceCalm().slice(0, 4)).toEqual(["await-peers", "peers", "await-peers", "peers"]);
+});
