@@ -96,9 +96,11 @@ export const FAULTS: readonly Fault[] = [
     page: "Writes fail",
     cause: async (scene) => {
       const [master = ""] = await podsWith(scene, "master");
-      await inRedis(scene, master, "redis-cli", "config", "set", "maxmemory", "20mb");
+      // The data alone must exceed the limit. Otherwise the handlers shrink the backlog, and writes succeed again.
       const push = "return redis.call('RPUSH', 'jobs', string.rep('x', 100000))";
-      const answers = await inRedis(scene, master, "redis-cli", "-r", "250", "eval", push, "0").catch(String);
+      await inRedis(scene, master, "redis-cli", "-r", "220", "eval", push, "0");
+      await inRedis(scene, master, "redis-cli", "config", "set", "maxmemory", "20mb");
+      const answers = await inRedis(scene, master, "redis-cli", "eval", push, "0").catch(String);
       expect(answers).toContain("OOM command not allowed");
       return { words: { POD: master, KEY: "jobs" } };
     },
