@@ -54,6 +54,8 @@ async function monitor(sentinel: Pod, master: Pod): Promise<void> {
   await sentinel.callSentinel("sentinel", "remove", GROUP);
   await sentinel.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "2");
   await sentinel.callSentinel("sentinel", "set", GROUP, "auth-pass", PASSWORD);
+  // Redis 6.2 keeps a connection that it has opened before it got the password.
+  await sentinel.callSentinel("sentinel", "reset", GROUP);
   if (sentinel === master) await until("an answered PING", async () => (await sentinel.monitored())["last-ping-sent"] === "0");
 }
 

@@ -80,6 +80,8 @@ async function handOver(workload: Workload, from: Pod): Promise<Pod> {
   const metadata = { annotations: { [REQUEST.handover]: successor.uid } };
   await handlers.api.kube.mergePatch(PATH.services("default", masterServiceName("cache")), { metadata });
   await until("the hand-over", async () => handlers.master !== from, WAIT_MS);
+  // Until its end, the hand-over cuts the connections to the former master, also those of this test.
+  await handlers.untilNotice("HandedOver");
   expect(await calm(workload)).toBe(successor);
   expect(eventsOf(workload, "HandoverAborted")).toEqual([]);
   return successor;
@@ -88,10 +90,14 @@ async function handOver(workload: Workload, from: Pod): Promise<Pod> {
 /** Kills the master's pod, whose sentinel then stays away. Only one replica has the last write. */
 async function crash(workload: Workload, master: Pod): Promise<void> {
   const [behind, freshest] = workload.handlers.pods.filter((pod) => pod !== master) as [Pod, Pod];
-  await behind.call("config", "set", "masterauth", "wrong");
-  await behind.call("client", "kill", "type", "master");
+  await until("a replica without a link", async () => {
+    const [changed] = await behind.call("config", "set", "masterauth", "wrong");
+    const [killed] = await behind.call("client", "kill", "type", "master");
+    return changed === "OK" && killed === "1";
+  });
   expect(await master.call("set", "last", "1")).toEqual(["OK"]);
   await until("the last write on one replica", async () => (await freshest.call("get", "last"))[0] === "1");
+  expect(await behind.call("exists", "last")).toEqual(["0"]);
   master.kill();
   await behind.call("config", "set", "masterauth", GROUP_PASSWORD);
   await until("the failover", async () => workload.handlers.master !== master, WAIT_MS);
