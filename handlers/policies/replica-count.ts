@@ -22,7 +22,10 @@ function hasData(facts: GroupFacts, master: RedisMember, listed: ReplicaSeen): b
 export const replicasWithData = (facts: GroupFacts, master: RedisMember): number =>
   countedByRedis(master).filter((listed) => hasData(facts, master, listed)).length;
 
-/** How many replicas are in a full copy. Redis counts each of them from the end of its transfer on. */
+/**
+ * How many replicas are in a full copy, or may join it. Redis counts each of them from the end of its transfer on. Once one
+ * replica copies, all without the data count: the transfer of another can begin and end before the next round.
+ */
 function replicasInCopy(facts: GroupFacts, master: RedisMember): number {
   const unfinished = master.redis.replicas.filter((listed) => !hasData(facts, master, listed));
   // After a partial resync a replica has no acknowledged offset for a moment either.
@@ -31,12 +34,12 @@ function replicasInCopy(facts: GroupFacts, master: RedisMember): number {
     const own = member && ownRedis(member);
     return !listed.online || own === undefined || own.syncing || own.loading;
   };
-  const unlisted = redisMembers(facts).filter((member) => {
-    const own = ownRedis(member);
-    const isListed = master.redis.replicas.some((listed) => sameAddress(listed, addressOf(member)));
-    return own?.syncing === true && sameAddress(own.master, addressOf(master.member)) && !isListed;
-  });
-  return unfinished.filter(isCopying).length + unlisted.length;
+  const unlisted = redisMembers(facts)
+    .filter((member) => !master.redis.replicas.some((listed) => sameAddress(listed, addressOf(member))))
+    .flatMap((member) => ownRedis(member) ?? [])
+    .filter((own) => sameAddress(own.master, addressOf(master.member)));
+  const hasBegun = unfinished.some(isCopying) || unlisted.some(({ syncing }) => syncing);
+  return hasBegun ? unfinished.length + unlisted.length : 0;
 }
 
 /** Whether the user has chosen min-replicas-to-write, by an annotation or in the server's configuration. */

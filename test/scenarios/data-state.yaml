@@ -54,6 +54,19 @@ after a crash, the files decide only between replicas with the same writes:
       redis: { a: refused, b: replica a 1000 down=0s first-rewrite, c: replica a 1000 down=0s }
       plan: ["promote c b for failover after a: votes 2 epoch 8 others b told a b c"]
 
+"with `durability: replicated`, a replica without a link may join the copy of another":
+  show: [configure-redis]
+  rounds:
+    - when: both may still resume without a copy
+      settings: { minReplicasToWrite: 1, minReplicasIsMinimum: true }
+      redis: { a: master 1000, b: replica a 1000 down=0s, c: replica a 1000 down=0s }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      redis: { b: replica a 1000 syncing }
+      plan: [configure a min-replicas-to-write=3]
+
 "with `durability: replicated`, replicas that copy or load do not count":
   show: [configure-redis]
   rounds:
