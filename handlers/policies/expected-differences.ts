@@ -33,7 +33,7 @@ const isSwitchedOn = ({ plain, group }: Values): boolean => plain === "no" && gr
 
 /** For the settings to which redis-ha gives another default: whether that explains the difference. */
 const GROUP_DEFAULTS: ReadonlyMap<string, (values: Values) => boolean> = new Map([
-  ["repl-diskless-sync-delay", ({ plain, group }: Values) => plain === "5" && group === "1"],
+  ["repl-diskless-sync-delay", ({ plain, group }: Values) => plain === "5" && (group === "1" || group === "4")],
   ["repl-diskless-sync", ({ plain, plainVersion }: Values) => plain === "no" && isRedis6(plainVersion)],
   ["replica-lazy-flush", isSwitchedOn],
   ["slave-lazy-flush", isSwitchedOn],
