@@ -267,7 +267,12 @@ export const START_COMMANDS: readonly StartCommand[] = [
     env: { REDIS_HA_MIN_REPLICAS_TO_WRITE: "1", REDIS_HA_MIN_REPLICAS_MAX_LAG: "7", REDIS_HA_PRIORITY: "42" },
     // Expect priority 0, not 42. The server gets its configured priority only after it follows a master or is promoted.
     // all-restart.test.ts explains why.
-    expected: { "min-replicas-to-write": "1", "min-replicas-max-lag": "7", "replica-priority": "0" },
+    expected: {
+      "min-replicas-to-write": "1",
+      "min-replicas-max-lag": "7",
+      "replica-priority": "0",
+      "repl-diskless-sync-delay": "4",
+    },
   },
 ];
 
