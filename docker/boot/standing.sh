@@ -11,9 +11,10 @@ has_caught_up() {
   [ "$(info_value replication slave_repl_offset "$HA_LOCAL" "$HA_PORT")" -ge "$target_offset" ] 2>/dev/null
 }
 
-# True if the guard has made this server, the master, follow the placeholder. Such a server has not lost any data.
+# has_resigned HOST: true if the server at HOST was the master, and its guard has made it follow the placeholder. Such a
+# server has not lost any data.
 has_resigned() {
-  case $(cli 1 "$HA_LOCAL" "$HA_PORT" config get proc-title-template) in
+  case $(cli 1 "$1" "$HA_PORT" config get proc-title-template) in
   *' guard='*' standing=resigned'*) return 0 ;;
   *) return 1 ;;
   esac
@@ -93,7 +94,9 @@ judge_replica() {
   set -- "$@" $(ask_own_sentinel_and_peers | named_master)
   [ "${4:-}" = "$1" ] || return 0
   if [ "$1" = "$former_master" ] && [ "$5" -le "$former_epoch" ] && [ "$6" = yes ]; then
-    echo unchanged
+    # After a partition the sentinels report the master as down until they have connected again. They would elect this
+    # replica, although the master has later writes and is about to resume.
+    has_resigned "$1" || echo unchanged
   elif [ "$3" = connected ] && [ "$(role_of "$1" "$2")" = master ]; then
     if has_caught_up "$1" "$2"; then echo caught-up; else echo "behind $target_offset"; fi
   fi

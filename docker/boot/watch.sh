@@ -268,7 +268,7 @@ act_on_role() {
       say "waiting: no sentinel names a master for $HA_NAME ($(printf '%s' "$answers" | grep -c .) answered); reads and writes are refused until there is a master"
       ;;
     "$HA_POD_IP $HA_PORT")
-      if has_resigned; then
+      if has_resigned "$HA_LOCAL"; then
         observation=
         say "waiting: this master was cut off, and has stepped down; it takes writes again when most sentinels reach it"
         return 0

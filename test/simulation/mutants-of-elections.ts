@@ -31,6 +31,13 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     ],
   },
   {
+    name: "the priority returns before a master that has resigned resumes",
+    law: "a master that was not replaced takes its role back",
+    needs: "guard",
+    plan: "partition-ends-before-sentinels-reconnect.json",
+    changes: [change(STANDING, "(await hasResigned(pod, master))", "false")],
+  },
+  {
     name: "Sentinel may elect a replica in a full copy",
     law: "a guard withdraws a replica that copies",
     needs: "guard",

@@ -134,8 +134,8 @@ export async function hasCaughtUp(pod: Asker & { readonly ip: string }, master: 
 }
 
 /** has_resigned in standing.sh */
-export async function hasResigned(pod: Asker & { readonly ip: string }): Promise<boolean> {
-  const replies = await call(pod, pod.ip, REDIS_PORT, [["CONFIG", "GET", GUARD_REPORT_PARAMETER]]);
+export async function hasResigned(asker: Asker, ip: string): Promise<boolean> {
+  const replies = await call(asker, ip, REDIS_PORT, [["CONFIG", "GET", GUARD_REPORT_PARAMETER]]);
   return String(replies?.[0]).endsWith(" standing=resigned");
 }
 

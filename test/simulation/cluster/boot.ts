@@ -130,7 +130,7 @@ export class Watcher {
     const named = this.#best?.ip;
     if (named === undefined) this.#fact = "";
     else if (named === pod.ip) {
-      if (isPlaceholder(ip) && !(await hasResigned(pod))) await this.#askFailover();
+      if (isPlaceholder(ip) && !(await hasResigned(pod, pod.ip))) await this.#askFailover();
       else this.#fact = "";
     } else if (named === ip) this.#fact = "";
     else await this.#attach(named);

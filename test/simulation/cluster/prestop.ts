@@ -60,7 +60,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
     if (!isAnnounced) isAnnounced = await announceEnding(pod);
     const [role] = await roleOf(pod, pod.ip);
     if (role === "slave") {
-      const isResigned = await hasResigned(pod);
+      const isResigned = await hasResigned(pod, pod.ip);
       if (keepsFiles && (await (isResigned ? savesFirst("unfinished") : isToldToSave(pod)))) return;
       followingSince = isResigned ? Date.now() : (followingSince ?? Date.now());
       if (Date.now() - followingSince >= ROUTED_MS) return;

@@ -7,7 +7,17 @@ import { GUARD_REPORT_PARAMETER, type GuardReport } from "../../../model/guard.t
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD, SENTINELS } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";
-import { askSentinels, call, entries, hasCaughtUp, info, roleOf, type SentinelAnswer, type Target } from "./answers.ts";
+import {
+  askSentinels,
+  call,
+  entries,
+  hasCaughtUp,
+  hasResigned,
+  info,
+  roleOf,
+  type SentinelAnswer,
+  type Target,
+} from "./answers.ts";
 import type { Pod } from "./boot.ts";
 
 const PRIORITY = "replica-priority";
@@ -244,7 +254,8 @@ export class Standing {
     const pod = this.#pod;
     const named = await namedMaster(pod);
     if (named?.ip !== master) return undefined;
-    if (master === this.#out.formerMaster && named.epoch <= (this.#out.formerEpoch ?? -1) && named.isCalm) return "unchanged";
+    if (master === this.#out.formerMaster && named.epoch <= (this.#out.formerEpoch ?? -1) && named.isCalm)
+      return (await hasResigned(pod, master)) ? undefined : "unchanged";
     if (state !== "connected" || (await roleOf(pod, master))[0] !== "master") return undefined;
     return (await hasCaughtUp(pod, master, this.#target)) ? "caught-up" : undefined;
   }
