@@ -2,11 +2,13 @@
  * The cluster of the benchmark. redis-ha is installed, and the last node is reserved for the clients. Each tested group
  * with its clients (a `Stack`) has its own namespace.
  */
+
 import { heal, nodeNames } from "../../scripts/cluster/cluster.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
 import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";
+import { untilWebhookAnswers } from "../../test/e2e/lib/installation.ts";
 import { RedisHaStack, type Variant } from "./redis-ha-stack.ts";
 import { SentinelStack } from "./sentinel-stack.ts";
 
@@ -49,6 +51,8 @@ export class Site {
     const namespace = await this.#namespace("redis-ha");
     const client = await ClientPod.start(this.k8s, namespace, "client", this.clientNode);
     const stack = new RedisHaStack(this.k8s, namespace, this.cluster, client);
+    // After a fault of the control plane, the webhook can be without endpoints for a moment.
+    await untilWebhookAnswers(this.k8s);
     await stack.deploy(this.image, variant);
     this.#stack = stack;
     return stack;
