@@ -25,6 +25,12 @@ export const STANDING_CASES: Readonly<Record<string, readonly StandingStep[]>> =
     { when: { isApart: true }, expected: CUT_OFF },
     { when: { isApart: false }, expected: ELECTABLE },
   ],
+  "a replica stays out until its master has resumed": [
+    REPLICA,
+    { when: { isApart: true }, expected: CUT_OFF },
+    { when: { isApart: false, link: "connect", hasMasterResigned: true }, expected: CUT_OFF },
+    { when: { hasMasterResigned: false }, expected: ELECTABLE },
+  ],
   "a replica of a replaced master stays out until it has caught up": [
     REPLICA,
     { when: { isApart: true }, expected: CUT_OFF },

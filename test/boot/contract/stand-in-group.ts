@@ -1,4 +1,5 @@
 /** Stand-ins for the servers and sentinels of a group. The scripts, the guard and their models all get these replies. */
+import { GUARD_REPORT_PARAMETER } from "../../../model/guard.ts";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { ipOf, Words } from "../../scenarios/words.ts";
 import { GROUP } from "../pod.ts";
@@ -15,6 +16,8 @@ export interface Situation {
   link: "connect" | "sync" | "connected";
   offset: number;
   masterOffset: number;
+  /** whether the server that a follows has resigned */
+  hasMasterResigned: boolean;
   priority: number;
   minReplicas: number;
   /** the offset that each online replica of a has acknowledged */
@@ -32,6 +35,7 @@ export const situationWith = (given: Partial<Situation>): Situation => ({
   link: "connected",
   offset: 500,
   masterOffset: 500,
+  hasMasterResigned: false,
   priority: 100,
   minReplicas: 1,
   acknowledged: [],
@@ -107,14 +111,23 @@ function sentinelReplies(situation: Situation, index: number): Record<string, Re
   };
 }
 
-/** The reply to each question `IP PORT COMMAND`. Every server but that of pod a answers as a master. */
+function masterReplies({ masterOffset, hasMasterResigned }: Situation): Record<string, Reply> {
+  const role = hasMasterResigned ? ["slave", PLACEHOLDER.host, String(PLACEHOLDER.port), "connect"] : ["master"];
+  const report = ` guard=armed peers=2/2 pauses=0 standing=${hasMasterResigned ? "resigned" : "good"}`;
+  return {
+    role,
+    ...infoReplies([`role:${role[0]}`, `master_repl_offset:${masterOffset}`]),
+    [`config get ${GUARD_REPORT_PARAMETER}`]: [GUARD_REPORT_PARAMETER, report],
+  };
+}
+
+/** The reply to each question `IP PORT COMMAND`. Every server but that of pod a answers as the master. */
 export function repliesIn(situation: Situation): Map<string, Reply> {
-  const asMaster = { role: ["master"], ...infoReplies(["role:master", `master_repl_offset:${situation.masterOffset}`]) };
   const at = (ip: string, port: number, replies: Record<string, Reply>): [string, Reply][] =>
     Object.entries(replies).map(([command, reply]) => [`${ip} ${port} ${command}`, reply]);
   return new Map(
     addressesOf(situation).flatMap((ip, index) => [
-      ...at(ip, REDIS_PORT, ip === OWN_IP ? ownReplies(situation) : asMaster),
+      ...at(ip, REDIS_PORT, ip === OWN_IP ? ownReplies(situation) : masterReplies(situation)),
       ...at(ip, SENTINEL_PORT, sentinelReplies(situation, index)),
     ]),
   );
