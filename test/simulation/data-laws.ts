@@ -1,5 +1,5 @@
 /**
- * Checks the invariant INV4 and the laws LAST, SAVED, COPIED and ROOM of test/README.md: the size of a dataset changes how
+ * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, COPIED and ROOM of test/README.md: the size of a dataset changes how
  * long things take, never what is lost. The checks use the servers' data and files, not what the handlers believe.
  */
 import { isReady } from "./cluster/membership.ts";
@@ -79,6 +79,8 @@ export class DataLaws {
   }
 
   #started(server: RedisServer, pod: PodState): void {
+    // INV2 would excuse a master that restarts empty, because it has died and nobody was promoted.
+    if (server.isMaster && pod.part.plain !== true) this.#broken("STARTED", `${server.name} has started as a master`);
     this.#pods.set(server, pod);
     server.proc.onKill(() => this.#ended(server, pod));
     server.onFlush = (next) => this.#givesUp(server, next);

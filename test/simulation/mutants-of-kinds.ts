@@ -21,30 +21,35 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "the pod of a lost node counts for ever",
     law: "a group becomes whole again after a loss",
     needs: "lost node",
+    plan: "nodes-lost-one-after-another.json",
     changes: [change("handlers/policies/lost-pods.ts", "withMajority(context, stuck)", "NOTHING")],
   },
   {
     name: "the guard pauses too late",
     law: "a master that is cut off stops before another one is promoted",
     needs: "guard",
+    plan: "guarded-master-cut-off-with-a-client.json",
     changes: [change("model/timing/guard.ts", "isolatedMs: 500,", "isolatedMs: 3000,")],
   },
   {
     name: "the guard does not extend down-after",
     law: "a busy master is not replaced",
     needs: "guard",
+    plan: "guarded-master-busy-for-long.json",
     changes: [change("model/timing/guard.ts", "busy: 30_001", "busy: 5001")],
   },
   {
     name: "the guard does not renew its pause in time",
     law: "a master that is cut off stays paused",
     needs: "guard",
+    plan: "guarded-master-cut-off-with-a-client.json",
     changes: [change("model/timing/guard.ts", "pauseMs: 1000,", "pauseMs: 50,")],
   },
   {
     name: "an additional label is kept",
     law: "the selector has only the labels of the master",
     needs: "merged selector",
+    plan: "selector-merged-once.json",
     changes: [
       change(
         "model/master-selector.ts",
@@ -57,6 +62,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "two replicas are enough in a group of seven",
     law: "a minority of seven pods takes no writes",
     needs: "seven pods",
+    plan: "three-of-seven-cut-off.json",
     changes: [
       change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "Math.min(2, Math.floor((redisPods - 1) / 2))"),
     ],
@@ -71,6 +77,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "a plain Redis stays a replica",
     law: "after an interrupted release the plain Redis takes writes",
     needs: "release",
+    plan: "old-master-killed-during-release.json",
     changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, outsiders);", "")],
   },
   {
@@ -85,6 +92,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "many short silences count as proof",
     law: "a busy master is not replaced",
     needs: "busy server",
+    plan: "master-busy-for-a-moment.json",
     changes: [
       change(
         "handlers/redis/silence-watch.ts",
@@ -108,6 +116,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "the size of a group is the number of its nodes",
     law: "a minority of the pods takes no writes",
     needs: "shared node",
+    plan: "node-with-two-of-five-cut-off.json",
     changes: [
       change(
         "handlers/policies/attach.ts",
@@ -122,6 +131,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "a recovery waits only 3 s for loading servers",
     law: "a recovery compares complete data",
     needs: "slow disk",
+    plan: "outage-with-slow-disks.json",
     changes: [
       change(
         "handlers/policies/recover.ts",

@@ -22,16 +22,19 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "one replica is enough in every group",
     law: "a minority of the pods takes no writes",
+    plan: "minority-of-five.json",
     changes: [change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "redisPods >= 3 ? 1 : 0")],
   },
   {
     name: "an offset that is behind counts as equal",
     law: "a hand-over waits until the offsets are equal",
+    plan: "hand-over-to-lagging-replicas.json",
     changes: [change("handlers/act/offsets.ts", '>= Number(master.get("master_repl_offset"))', ">= 0"), ...NO_PAUSE],
   },
   {
     name: "a hand-over does not pause writes",
     law: "no write between equal offsets and the promotion",
+    plan: "hand-over-with-slow-master.json",
     changes: [...NO_PAUSE],
   },
   {
@@ -49,6 +52,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the demotion is sent once and not checked",
     law: "no pause ends before the old master is a replica",
+    plan: "lost-demotion.json",
     changes: [
       change(
         "handlers/act/demote.ts",
@@ -81,6 +85,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the old master is demoted as soon as the endpoints have changed",
     law: "a late kube-proxy causes no error",
+    plan: "rollout-alone.json",
     changes: [change("handlers/act/retire.ts", "moved ? await drain(context, plan, deadline) : 0", "0")],
   },
   {
@@ -99,6 +104,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a timeout counts as proof",
     law: "a timeout is no proof of death",
+    plan: "master-busy-for-a-moment.json",
     changes: [
       change(
         "handlers/policies/proof.ts",
@@ -110,6 +116,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the replica with the oldest data is promoted",
     law: "the freshest replica is promoted",
+    plan: "master-dies-while-a-replica-lags.json",
     changes: [
       change("handlers/act/promote.ts", "one.redis.offset > highest.redis.offset", "one.redis.offset < highest.redis.offset"),
     ],
@@ -117,6 +124,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the lowest epoch counts",
     law: "the answer with the highest config-epoch counts",
+    plan: "cut-off-master-is-reached-by-handlers.json",
     changes: [
       change(
         "handlers/policies/find-master.ts",
@@ -133,6 +141,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "no votes are needed",
     law: "no promotion without a majority of the sentinels",
+    plan: "master-dies-while-sentinels-are-frozen.json",
     changes: [
       // Disable the vote count, and also the earlier check for enough voters. That check would hide the mutant.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
@@ -142,6 +151,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a second master is ignored",
     law: "a second master is demoted",
+    plan: "lost-demotion.json",
     changes: [
       change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
     ],
@@ -170,6 +180,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the least data is used",
     law: "after an outage the freshest data is used",
+    plan: "deleted-pod-has-newest-data.json",
     changes: [
       change(
         "handlers/policies/rank-for-recovery.ts",
@@ -199,11 +210,13 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "rounds start only after events",
     law: "law 2: a missed event costs a bounded time",
+    plan: "adoption-near-memory-limit.json",
     changes: [change("model/timing/rounds.ts", "roundMs: 1000,", "roundMs: 10_000_000,")],
   },
   {
     name: "it goes on taking writes",
     law: "a master that is cut off stops taking writes",
+    plan: "master-cut-off-with-a-client.json",
     changes: [change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "0")],
   },
   {
@@ -244,6 +257,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a replica that is still copying can be promoted",
     law: "only a complete replica is promoted",
+    plan: "lag-then-two-deaths.json",
     changes: [
       change(
         "handlers/policies/successor.ts",
@@ -261,6 +275,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a replica is excluded if INFO says that it is syncing",
     law: "every replica with the master's data is a candidate",
+    plan: "master-dies-as-freshest-replica-copies.json",
     changes: [
       change(
         "handlers/policies/successor.ts",
@@ -272,6 +287,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a handler that lost the Lease goes on",
     law: "only the holder of the Lease acts",
+    plan: "master-dies-after-leader-lost-its-lease.json",
     changes: [
       change("kube/lease.ts", "if (!held) return;\n    held = false;", "return;"),
       change("kube/lease.ts", "return held && performance.now() < heldUntil;", "return held;"),

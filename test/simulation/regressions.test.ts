@@ -1,5 +1,5 @@
 /**
- * Replays the simulation runs in regressions/*.json. Each run once broke an invariant, and its file name says how.
+ * Replays the simulation runs in regressions/*.json. Each run once broke an invariant, or breaks one with a mutant.
  * To replay one run and print its log: npm run simulate -- --replay FILE
  */
 import { readdirSync } from "node:fs";
