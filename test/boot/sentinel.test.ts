@@ -178,7 +178,9 @@ test("a new sentinel follows the promoted server while its peer still leads the 
     const [first, second, third] = pods;
     await sandbox.publish([first]);
     first.startSentinel();
-    for (const pod of pods) pod.startRedis([]);
+    for (const pod of [first, second]) pod.startRedis([]);
+    // The watcher would overwrite a CONFIG SET once, and the sentinel could then choose the replica that is frozen below.
+    third.startRedis(["--replica-priority", "0"]);
     await Promise.all([id(first), ...pods.map((pod) => pod.up())]);
     await first.call("replicaof", "no", "one");
     for (const pod of [second, third]) await pod.call("replicaof", first.ip, "6379");
@@ -186,8 +188,6 @@ test("a new sentinel follows the promoted server while its peer still leads the 
     await until(
       "one replica that can be promoted",
       async () => {
-        // Set the priority on every retry, because docker/boot/watch.sh overwrites it once after the server's start.
-        await third.call("config", "set", "replica-priority", "0");
         const lines = await first.callSentinel("sentinel", "replicas", GROUP);
         const valuesOf = (name: string): string =>
           lines
