@@ -1468,6 +1468,55 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: redis-ha-own-label
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups:
+          - ""
+        apiVersions:
+          - v1
+        resources:
+          - pods/eviction
+        operations:
+          - CREATE
+      - apiGroups:
+          - discovery.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - endpointslices
+        operations:
+          - CREATE
+          - UPDATE
+  matchConditions:
+    - name: is-the-account-of-the-handlers
+      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
+  validations:
+    - expression: request.resource.resource != 'pods' || object.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
+    - expression: request.resource.resource != 'endpointslices' || object.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own EndpointSlices.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-own-label
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-own-label
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: redis-ha-evictions
   labels:
     app.kubernetes.io/name: redis-ha
@@ -1477,6 +1526,9 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups:
           - ""
@@ -1523,6 +1575,9 @@ spec:
     apiVersion: v1
     kind: Service
   matchConstraints:
+    objectSelector:
+      matchLabels:
+        endpointslice.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups:
           - discovery.k8s.io

@@ -1,7 +1,7 @@
 /** Evicts a pod, so that its workload creates it in a better place. */
 import type { Kube } from "../../kube/client.ts";
 import { PATH } from "../../kube/paths.ts";
-import { MARK } from "../../model/names.ts";
+import { LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
 import type { EvictAction, RecordMovesAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, NOT_LEADING, refused } from "./context.ts";
@@ -16,7 +16,8 @@ export function requestEviction(
   return kube.create(PATH.pods(namespace, name, "eviction"), {
     apiVersion: "policy/v1",
     kind: "Eviction",
-    metadata: { namespace, name },
+    // The admission policy redis-ha-own-label demands this label of the handlers.
+    metadata: { namespace, name, labels: { [LABEL.managedBy]: MANAGED_BY } },
     deleteOptions: { preconditions: { uid, resourceVersion }, ...options },
   });
 }

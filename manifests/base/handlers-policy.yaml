@@ -364,6 +364,53 @@ spec:
   policyName: redis-ha-handlers-objects
   validationActions: [Deny]
 ---
+# Kubernetes evaluates a policy once for each parameter, and only then looks at its matchConditions. So the policies with
+# parameters select the requests of the handlers by a label, and this one keeps the handlers from omitting that label.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-own-label
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        resources: [pods/eviction]
+        operations: [CREATE]
+      - apiGroups: [discovery.k8s.io]
+        apiVersions: [v1]
+        resources: [endpointslices]
+        operations: [CREATE, UPDATE]
+  matchConditions:
+    - name: is-the-account-of-the-handlers
+      expression: >-
+        request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' ||
+        request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
+  validations:
+    - expression: >-
+        request.resource.resource != 'pods' ||
+        object.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
+    - expression: >-
+        request.resource.resource != 'endpointslices' ||
+        object.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: The handlers of redis-ha can write only their own EndpointSlices.
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-own-label
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-own-label
+  validationActions: [Deny]
+---
 # The handlers may evict only pods of groups. An Eviction does not show its pod's labels. So the binding passes each
 # pod of the namespace that is in no group, and the policy refuses its name.
 apiVersion: admissionregistration.k8s.io/v1
@@ -378,6 +425,9 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
@@ -423,6 +473,9 @@ spec:
     apiVersion: v1
     kind: Service
   matchConstraints:
+    objectSelector:
+      matchLabels:
+        endpointslice.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups: [discovery.k8s.io]
         apiVersions: [v1]
