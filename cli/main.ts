@@ -2,9 +2,17 @@
 /** The entry point of the server, its TLS child process, and the CLI. Dynamic imports load only the needed code. */
 
 import { TLS_ARGUMENT } from "../handlers/tls/command.ts";
+import { refusalOfNode } from "./node-version.ts";
 
 // No top-level await: the bundle is CommonJS (scripts/bundle.ts).
 async function main(): Promise<void> {
+  const refusal = refusalOfNode(process.versions.node);
+  if (refusal !== undefined) {
+    console.error(refusal);
+    // EXIT.failed. An old Node may be unable to load exit.ts and its imports.
+    process.exitCode = 3;
+    return;
+  }
   if (process.argv[2] === TLS_ARGUMENT) return (await import("../handlers/tls/child/main.ts")).serveTls();
   const { runProgram } = await import("./program.ts");
   const commands = ["serve", "archiver", "node-agent"].includes(process.argv[2] ?? "")
