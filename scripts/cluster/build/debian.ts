@@ -90,15 +90,36 @@ export async function downloadFromSuite(suite: string, names: readonly string[],
 export async function debianMirror(): Promise<string> {
   if (env.DEBIAN_MIRROR !== undefined) return env.DEBIAN_MIRROR;
   const codename = /^VERSION_CODENAME=(\S+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "";
-  const { stdout } = await run("apt-get", [
-    "indextargets",
-    "--format",
-    "$(SITE) $(CODENAME) $(COMPONENT)",
-    "Created-By: Packages",
-  ]);
-  const targets = stdout.split("\n").map((line) => line.split(" "));
-  const site = targets.find(([, suite, component]) => suite === codename && component === "main")?.[0];
+  return await mirrorOf(codename, HOST_APT);
+}
+
+export interface Apt {
+  /** one line for each package list that apt has downloaded: site, codename and component */
+  readonly lists: () => Promise<string>;
+  readonly update: () => Promise<unknown>;
+}
+
+const HOST_APT: Apt = {
+  lists: async () =>
+    (await run("apt-get", ["indextargets", "--format", "$(SITE) $(CODENAME) $(COMPONENT)", "Created-By: Packages"])).stdout,
+  update: () =>
+    withLock(join(CACHE, "locks", "apt"), "the update of apt's package lists", () =>
+      run("apt-get", ["update", "-o", "DPkg::Lock::Timeout=300"]),
+    ),
+};
+
+/** apt names only the mirrors whose lists it has downloaded, and a container image usually comes without any. */
+export async function mirrorOf(codename: string, apt: Apt): Promise<string> {
+  const find = async (): Promise<string | undefined> =>
+    (await apt.lists())
+      .split("\n")
+      .map((line) => line.split(" "))
+      .find(([, suite, component]) => suite === codename && component === "main")?.[0];
+  const known = await find();
+  if (known !== undefined) return known;
+  await apt.update();
+  const site = await find();
   if (site === undefined)
-    throw new Error("apt knows no Debian mirror (`apt-get indextargets`): set DEBIAN_MIRROR to the address of one");
+    throw new Error("apt knows no Debian mirror, even after `apt-get update`: set DEBIAN_MIRROR to the address of one");
   return site;
 }
