@@ -9,16 +9,27 @@ export interface Release {
 
 /** Redis and Valkey share the formats up to that of Redis 7.2. Neither can read the later formats of the other. */
 const LAST_SHARED_FORMAT = 11;
-const LAST_KNOWN = { redis: { major: 8, minor: 10 }, valkey: { major: 9, minor: 1 } } as const;
+const LAST_KNOWN = { redis: { major: 8, minor: 12 }, valkey: { major: 9, minor: 2 } } as const;
 
-/** Returns RDB_VERSION of rdb.h. For a release that is not known, the result is a guess. */
+/**
+ * Returns RDB_VERSION of rdb.h. For a release that is not known, the result is a guess. The formats of Redis 8.12 and
+ * Valkey 9.2 are from RedisShake's table of versions: no test has run those servers.
+ */
 export function writtenBy({ product, major, minor = Number.POSITIVE_INFINITY }: Release): number {
-  if (product === "valkey") return major < 9 ? LAST_SHARED_FORMAT : 80 + (major - 9);
+  return product === "valkey" ? writtenByValkey(major, minor) : writtenByRedis(major, minor);
+}
+
+function writtenByValkey(major: number, minor: number): number {
+  if (major < 9) return LAST_SHARED_FORMAT;
+  return major === 9 && minor < 2 ? 80 : 81 + (major - 9);
+}
+
+function writtenByRedis(major: number, minor: number): number {
   if (major < 7) return 9;
   if (major === 7 && minor < 4) return minor < 2 ? 10 : LAST_SHARED_FORMAT;
   if (major === 7 || (major === 8 && minor < 6)) return 12;
   if (major === 8 && minor < 10) return minor < 8 ? 13 : 14;
-  return 15 + (major - 8);
+  return major === 8 && minor < 12 ? 15 : 17 + (major - 8);
 }
 
 export function isKnown({ product, major, minor = Number.POSITIVE_INFINITY }: Release): boolean {

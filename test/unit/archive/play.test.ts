@@ -53,10 +53,12 @@ test.for([
   ["Redis", "7.4.7", "REDIS0009 REDIS0011 REDIS0012"],
   ["Redis", "8.8.0", "REDIS0009 REDIS0011 REDIS0012 REDIS0014"],
   ["Redis", "8.10.0", "REDIS0009 REDIS0011 REDIS0012 REDIS0014 REDIS0015"],
+  ["Redis", "8.12.0", "REDIS0009 REDIS0011 REDIS0012 REDIS0014 REDIS0015 REDIS0017"],
   ["Valkey", "8.1.0", "REDIS0009 REDIS0011"],
   ["Valkey", "9.1.0", "REDIS0009 REDIS0011 VALKEY080"],
+  ["Valkey", "9.2.0", "REDIS0009 REDIS0011 VALKEY080 VALKEY081"],
 ] as const)("%s %s is given %s", ([product, version, loaded]) => {
-  const formats = ["REDIS0009", "REDIS0011", "REDIS0012", "REDIS0014", "REDIS0015", "VALKEY080"];
+  const formats = ["REDIS0009", "REDIS0011", "REDIS0012", "REDIS0014", "REDIS0015", "REDIS0017", "VALKEY080", "VALKEY081"];
   expect(formats.filter((format) => canLoad({ product, version }, format)).join(" ")).toBe(loaded);
 });
 

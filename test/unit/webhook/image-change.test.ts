@@ -12,6 +12,9 @@ test.each([
   ["redis/redis-stack-server:7.4.0-v3", "valkey/valkey-bundle:8.1"],
   ["redis:8.0", "redis:7.2"],
   ["redis:8", "redis:8.8"],
+  ["redis:8.12", "redis:8.10"],
+  ["redis:8", "redis:8.10"],
+  ["valkey/valkey:9.2", "valkey/valkey:9.1"],
   ["redis:8.10", "redis:8.8"],
   ["redis:8.8", "redis:8.6"],
   ["redis:8", "redis:8.6.2-alpine"],
@@ -31,15 +34,18 @@ test.each([
 });
 
 test("a downgrade from a release that is not known is reported as a doubt", () => {
-  expect(change("redis:8.12", "redis:8.10")).toEqual([expect.stringContaining("may not read")]);
-  expect(change("redis:8.12", "redis:8.14")).toEqual([]);
+  expect(change("redis:8.14", "redis:8.12")).toEqual([expect.stringContaining("may not read")]);
+  expect(change("redis:8.14", "redis:8.16")).toEqual([]);
 });
 
 test.each([
   ["redis:7.2", "valkey/valkey:8"],
   ["redis:7", "redis:8"],
   ["redis:8.6", "redis:8.8"],
-  ["redis:8", "redis:8.10"],
+  ["redis:8", "redis:8.12"],
+  ["redis:8.10", "redis:8.12"],
+  ["valkey/valkey:9.1", "valkey/valkey:9.0"],
+  ["valkey/valkey:9", "valkey/valkey:9.2"],
   ["redis:8.4", "redis:8.2"],
   ["redis:8.0", "redis:7.4"],
   ["valkey/valkey:8", "valkey/valkey:7.2"],
