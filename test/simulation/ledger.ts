@@ -144,7 +144,7 @@ export class Ledger {
 
   /**
    * Whether the mtime of the server's append-only file is misleading. If replication lagged at time `at`, the file
-   * looks newer than its data is. redis-ha cannot detect the lag, because the file has no offset (docs/recovery.md).
+   * looks newer than its data is. redis-ha cannot detect the lag, because the file has no offset (docs/reference/recovery-rules.md).
    */
   #appendedLate({ disk }: RedisServer, at: number): boolean {
     const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.troubles.of(one));

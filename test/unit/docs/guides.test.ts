@@ -85,7 +85,9 @@ const anchors = (markdown: string): string[] =>
       .replaceAll(/\s/g, "-"),
   );
 
-test.each(["README.md", ...DOCS])("every link of %s to a file or heading has a target", (file) => {
+const REFERENCE = globSync("docs/reference/*.md", { cwd: ROOT });
+
+test.each(["README.md", ...DOCS, ...REFERENCE])("every link of %s to a file or heading has a target", (file) => {
   for (const [, target = ""] of read(file).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)) {
     const [path = "", anchor] = target.split("#");
     const full = path === "" ? join(ROOT, file) : join(ROOT, file, "..", path);
