@@ -1,4 +1,5 @@
 /** The stages of `npm test` in their order, and what each runs at each size. */
+import { FULL_RUN } from "../test/full-run.ts";
 import { IMAGES } from "./cluster/images/preloaded.ts";
 import { both, program, type Run, vitest } from "./stage-runners.ts";
 
@@ -58,6 +59,8 @@ const TSC = "node_modules/typescript/bin/tsc";
 const buildParts = (images: readonly string[]): Run =>
   program(["scripts/cluster/main.ts", "build", "--project", ...images.flatMap((image) => ["--image", image])], true);
 
+const inFull = (project: string): Run => vitest(project, "verbose", [], FULL_RUN);
+
 function onCluster(names: readonly string[]): Run {
   const paths = names.map((name) => `test/e2e/${name}.test.ts`);
   return vitest("cluster", "verbose", paths, WITH_ONE_IMAGE);
@@ -75,7 +78,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 5,
     from: { quick: both(program([TSC, "--noEmit"]), program([TSC, "--noEmit", "-p", "page/browser"])) },
   },
-  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, from: { all: vitest("hostile", "verbose") } },
+  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, from: { all: inFull("hostile") } },
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "simulated groups with faults",
@@ -85,10 +88,14 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     from: {
       quick: program(["test/simulation/main.ts", "--seeds", FEW_SEEDS]),
       ci: vitest("simulation", "verbose", ["test/simulation/seeds.test.ts"], { REDIS_HA_SEEDS: FEW_SEEDS }),
-      all: vitest("simulation", "verbose"),
+      all: inFull("simulation"),
     },
   },
-  unit: { what: "unit tests, scenarios", limitMinutes: 25, from: { quick: vitest("unit*", "default") } },
+  unit: {
+    what: "unit tests, scenarios",
+    limitMinutes: 25,
+    from: { quick: vitest("unit*", "default"), all: vitest("unit*", "default", [], FULL_RUN) },
+  },
   monitoring: {
     what: "the alert rules, with promtool",
     limitMinutes: 10,
@@ -99,43 +106,37 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
     inBackgroundUntil: "boot",
-    from: { ci: vitest("conformance", "verbose") },
+    from: { ci: vitest("conformance", "verbose"), all: inFull("conformance") },
   },
   page: {
     what: "the page in a real Chromium",
     limitMinutes: 10,
-    from: { all: vitest("page", "verbose") },
+    from: { all: inFull("page") },
   },
   protocol: {
     what: "the protocol of the sentinels, with every supported version",
     limitMinutes: 10,
     inBackgroundUntil: "boot",
-    from: { ci: vitest("protocol", "verbose") },
+    from: { ci: vitest("protocol", "verbose"), all: inFull("protocol") },
   },
   process: {
     what: "the guard and the server as processes",
     limitMinutes: 10,
-    from: { ci: vitest("process", "verbose", ["guard-process"]), all: vitest("process", "verbose") },
+    from: { ci: vitest("process", "verbose", ["guard-process"]), all: inFull("process") },
   },
   boot: {
     what: "the boot scripts with real servers",
-    limitMinutes: 30,
+    limitMinutes: 60,
     from: {
       core: vitest("boot", "verbose", ["test/boot/group.test.ts"]),
       ci: vitest("boot", "verbose"),
-      all: vitest("boot", "verbose", [], {
-        REDIS_HA_ADOPTION: "all",
-        REDIS_HA_FILES: "all",
-        REDIS_HA_HELLO: "all",
-        REDIS_HA_STOPS: "all",
-        REDIS_HA_USERS: "all",
-      }),
+      all: inFull("boot"),
     },
   },
   archive: {
     what: "the archiver with real servers and real stores",
-    limitMinutes: 20,
-    from: { ci: vitest("archive", "verbose") },
+    limitMinutes: 60,
+    from: { ci: vitest("archive", "verbose"), all: inFull("archive") },
   },
   parts: {
     what: "the cluster's programs and images, downloaded or built once for each machine",
@@ -147,12 +148,12 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 30,
     from: {
       ci: vitest("install", "verbose", ["test/install/upgrade.test.ts"], WITH_ONE_IMAGE),
-      all: vitest("install", "verbose"),
+      all: inFull("install"),
     },
   },
   cluster: {
     what: "groups on a real Kubernetes cluster",
-    limitMinutes: 240,
-    from: { core: onCluster(CORE_ON_CLUSTER), ci: onCluster(CI_ON_CLUSTER), all: vitest("cluster", "verbose") },
+    limitMinutes: 480,
+    from: { core: onCluster(CORE_ON_CLUSTER), ci: onCluster(CI_ON_CLUSTER), all: inFull("cluster") },
   },
 };

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { argv, env, execArgv, execPath } from "node:process";
 import { Command } from "commander";
+import { FULL_RUN } from "../test/full-run.ts";
 import { ROOT } from "./bundle.ts";
 import { runAttached } from "./cluster/process.ts";
 import { checksumOf, checksumOfVariables } from "./resume/fingerprint.ts";
@@ -27,27 +28,27 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   crash: {
     what: "kill or stop the leading handler at each step of a failover and a hand-over",
     command: vitest("cluster", "test/e2e/crash.test.ts"),
-    variables: { REDIS_HA_CRASH: "all" },
+    variables: FULL_RUN,
   },
   handover: {
     what: "every kind of hand-over, also by Sentinel's commands and without handlers",
     command: vitest("cluster", "test/e2e/handover.test.ts"),
-    variables: { REDIS_HA_HANDOVER: "all" },
+    variables: FULL_RUN,
   },
   tls: {
     what: "groups with TLS, and a change of the CA under load",
     command: vitest("cluster", "test/e2e/tls.test.ts"),
-    variables: { REDIS_HA_TLS: "all" },
+    variables: FULL_RUN,
   },
   charts: {
     what: "Helm charts of Redis and Valkey with the annotations",
     command: vitest("cluster", "test/e2e/charts.test.ts"),
-    variables: { REDIS_HA_CHARTS: "all" },
+    variables: FULL_RUN,
   },
   images: {
     what: "groups on all stand-ins for the official images",
     command: vitest("cluster", "test/e2e/stand-ins.test.ts"),
-    variables: { REDIS_HA_IMAGES: "all" },
+    variables: FULL_RUN,
   },
   findings: { what: "faults that the simulator found, on the real cluster", command: vitest("cluster", "test/e2e/findings") },
   "cert-manager": { what: "the overlay with the real cert-manager, and a renewal under load", command: vitest("cert-manager") },
@@ -64,7 +65,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   files: {
     what: "damaged, unfinished and large data files, with every server",
     command: vitest("boot", "test/boot/aof-tools.test.ts", "test/boot/check.test.ts", "test/boot/first-rewrite.test.ts"),
-    variables: { REDIS_HA_FILES: "all" },
+    variables: FULL_RUN,
   },
   "file-mutants": {
     what: "break one rule of the real scripts or the guard at a time, until its test fails",

@@ -1,16 +1,19 @@
 /** Tests the copy of an adoption with real servers and the real handlers. A memory limit is only a number here: nothing enforces it. */
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { masterServiceName, REQUEST } from "../../model/names.ts";
 import { MIB } from "../../model/pod-remarks.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { Running } from "./running.ts";
 import { pause, until } from "./wait.ts";
 import { GROUP_PASSWORD, Workload } from "./workload.ts";
 
-const VERSIONS = process.env.REDIS_HA_ADOPTION === "all" ? ["redis 7.0", "redis 8.8", "valkey 9.1"] : ["redis 7.0"];
+const VERSIONS = ["redis 7.0", "redis 8.8", "valkey 9.1"];
+const testVersions = forChosen(test.concurrent, VERSIONS, (version) => isFullRun("ADOPTION") || version === "redis 7.0");
 const CACHE = ["--save", ""];
 const QUICK = [...CACHE, "--repl-diskless-sync-delay", "0"];
 
@@ -50,7 +53,7 @@ async function choose({ handlers }: Workload, message: string, pod: Pod): Promis
   await handlers.api.kube.mergePatch(PATH.services("default", masterServiceName("cache")), { metadata });
 }
 
-test.concurrent.for(VERSIONS)("a complete copy outlives a plain Redis that comes back empty: %s", async (version) => {
+testVersions("a complete copy outlives a plain Redis that comes back empty: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     // The hand-over waits, because the new server has fewer databases.
     const plain = await workload.startPlain({}, { imageArgs: ["--databases", "32", ...QUICK] });
@@ -69,7 +72,7 @@ test.concurrent.for(VERSIONS)("a complete copy outlives a plain Redis that comes
   });
 });
 
-test.concurrent.for(VERSIONS)("without a complete copy the halt lasts until a user takes what is left: %s", async (version) => {
+testVersions("without a complete copy the halt lasts until a user takes what is left: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     const { handlers } = workload;
     const plain = await workload.startPlain({ args: [...CACHE, "--repl-diskless-sync-delay", "600"] });
@@ -90,7 +93,7 @@ test.concurrent.for(VERSIONS)("without a complete copy the halt lasts until a us
   });
 });
 
-test.concurrent.for(VERSIONS)("a copy is broken off when writes begin to fill the memory: %s", async (version) => {
+testVersions("a copy is broken off when writes begin to fill the memory: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     const plain = await workload.startPlain({ args: [...QUICK, "--rdb-key-save-delay", "10000"] });
     await fill(plain, 12_000, 3000);
@@ -113,7 +116,7 @@ test.concurrent.for(VERSIONS)("a copy is broken off when writes begin to fill th
   });
 });
 
-test.concurrent.for(VERSIONS)("a user's buffer limit stays, and the printed one lets the copy end: %s", async (version) => {
+testVersions("a user's buffer limit stays, and the printed one lets the copy end: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     const limit = ["--client-output-buffer-limit", "replica 12mb 0 0", "--repl-backlog-size", "2mb"];
     // With a second channel for the copy, the replica would buffer the writes itself.
@@ -135,7 +138,7 @@ test.concurrent.for(VERSIONS)("a user's buffer limit stays, and the printed one 
   });
 });
 
-test.concurrent.for(VERSIONS)("the plain Redis serves until the copy has its append-only file: %s", async (version) => {
+testVersions("the plain Redis serves until the copy has its append-only file: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     const args = ["--appendonly", "yes", ...QUICK];
     const plain = await workload.startPlain({ args });
@@ -150,7 +153,7 @@ test.concurrent.for(VERSIONS)("the plain Redis serves until the copy has its app
   });
 });
 
-test.concurrent.for(VERSIONS)("the backlog leaves a nearly full server its memory: %s", async (version) => {
+testVersions("the backlog leaves a nearly full server its memory: %s", async (version) => {
   await Workload.run(version, async (workload) => {
     const args = ["--maxmemory", "160mb", ...QUICK];
     const plain = await workload.startPlain({ args });

@@ -23,9 +23,9 @@ import {
   reportOf,
   SET_C,
   sandboxOf,
-  serversOr,
   snapshotOf,
   startWaits,
+  testServers,
   ZEROS,
 } from "./crashed-pod.ts";
 import { startPair } from "./pair.ts";
@@ -54,7 +54,7 @@ async function repair(pod: Pod): Promise<number> {
 }
 
 describe.concurrent("where redis-check-aof disagrees, the server is right", () => {
-  test.for(serversOr("redis 7.0"))("%s: a key that begins with `file` is no damage", async (name, context) => {
+  testServers("redis 7.0")("%s: a key that begins with `file` is no damage", async (name, context) => {
     const pod = await crashedPod(await sandboxOf(context, name));
     await appendFile(incrOf(pod), command("SET", "file:report.pdf", "1") + ZEROS);
     await markFailedLoad(pod);
@@ -63,7 +63,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await pod.terminationMessage()).toBe("");
   });
 
-  test.for(serversOr("valkey 9.1"))("%s: a garbled name of a command is cut off on request", async (name, context) => {
+  testServers("valkey 9.1")("%s: a garbled name of a command is cut off on request", async (name, context) => {
     const pod = await crashedPod(await sandboxOf(context, name));
     await appendFile(incrOf(pod), GARBLED);
     expect(await repair(pod)).toBe(GARBLED.length);
@@ -71,7 +71,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await checksOf(pod), "the start that repairs checks nothing again").toHaveLength(1);
   });
 
-  test.for(serversOr())("%s: a garbled name of a command gives way to a master", async (name, context) => {
+  testServers()("%s: a garbled name of a command gives way to a master", async (name, context) => {
     const sandbox = await sandboxOf(context, name);
     const pod = await crashedPod(sandbox);
     await appendFile(incrOf(pod), GARBLED);
@@ -84,7 +84,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await foldersAside(pod)).toHaveLength(1);
   });
 
-  test.for(serversOr())("%s: a length that crashes the server is cut off on request", async (name, context) => {
+  testServers()("%s: a length that crashes the server is cut off on request", async (name, context) => {
     const pod = await crashedPod(await sandboxOf(context, name));
     const bad = `*1\r\n$999999999999999\r\n${SET_C}`;
     await appendFile(incrOf(pod), bad);
@@ -92,7 +92,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await keysOf(pod)).toEqual(["a", "b"]);
   });
 
-  test.for(serversOr())("%s: a garbled subcommand is cut off, and not the good ones before it", async (name, context) => {
+  testServers()("%s: a garbled subcommand is cut off, and not the good ones before it", async (name, context) => {
     const pod = await crashedPod(await sandboxOf(context, name));
     const bad = command("XGROUP", "CRXATE", "s", "h", "0") + SET_C;
     await appendFile(incrOf(pod), command("XGROUP", "CREATE", "s", "g", "0", "MKSTREAM") + bad);
@@ -100,7 +100,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await keysOf(pod)).toEqual(["a", "b", "s"]);
   });
 
-  test.for(serversOr())("%s: a damaged manifest leaves the snapshot", async (name, context) => {
+  testServers()("%s: a damaged manifest leaves the snapshot", async (name, context) => {
     const pod = await crashedPod(await sandboxOf(context, name));
     await appendFile(join(pod.data, "appendonlydir/appendonly.aof.manifest"), "garbage\n");
     await repair(pod);
@@ -114,7 +114,7 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
   });
 });
 
-test.concurrent.for(IS_FULL_RUN ? [2, 4] : [])(
+test.runIf(IS_FULL_RUN).concurrent.for([2, 4])(
   "a bad byte beyond %i GiB: the commands after it are kept",
   { timeout: 600_000 },
   async (gib, context) => {
@@ -190,20 +190,17 @@ describe.concurrent("a newer snapshot with appendonly yes", () => {
     });
   });
 
-  test.for(serversOr("redis 7.0"))(
-    "%s: is not checked before it fails, and then leaves the append-only file",
-    async (name, context) => {
-      const pod = await crashedPod(await sandboxOf(context, name));
-      await makeAofOld(pod);
-      await truncate(snapshotOf(pod), (await sizeOf(snapshotOf(pod))) - 10);
-      expect(await pod.startRedis(AOF).ended).toBe(1);
-      pod.kill();
-      expect(await checksOf(pod)).toEqual([]);
-      pod.startRedis(AOF);
-      expect(await keysOf(pod)).toEqual(["a", "b"]);
-      expect(await checksOf(pod)).toHaveLength(1);
-    },
-  );
+  testServers("redis 7.0")("%s: is not checked before it fails, and then leaves the append-only file", async (name, context) => {
+    const pod = await crashedPod(await sandboxOf(context, name));
+    await makeAofOld(pod);
+    await truncate(snapshotOf(pod), (await sizeOf(snapshotOf(pod))) - 10);
+    expect(await pod.startRedis(AOF).ended).toBe(1);
+    pod.kill();
+    expect(await checksOf(pod)).toEqual([]);
+    pod.startRedis(AOF);
+    expect(await keysOf(pod)).toEqual(["a", "b"]);
+    expect(await checksOf(pod)).toHaveLength(1);
+  });
 
   test("stays the base once a write has followed it", async (context) => {
     const pod = await crashedPod(await sandboxOf(context, "redis 7.0"));

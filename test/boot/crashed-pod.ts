@@ -1,10 +1,12 @@
 /** A pod with the data files of a crashed server, for the tests of damaged files. */
+
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, type TestContext } from "vitest";
+import { expect, type TestContext, test } from "vitest";
 import { type BootReport, parseBootReport } from "../../model/boot-report.ts";
 import { type Damage, damageOf } from "../../model/damage.ts";
 import { lastError } from "../../model/last-error.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";
 import { Sandbox, type Shell } from "./sandbox.ts";
@@ -87,8 +89,11 @@ export async function crash(pod: Pod): Promise<void> {
   await pod.redis.ended;
 }
 
-/** With REDIS_HA_FILES=all, the tests of the data files use every server, and all sizes. */
-export const IS_FULL_RUN: boolean = process.env.REDIS_HA_FILES === "all";
+/** In a full run, the tests of the data files use every server, and all sizes. */
+export const IS_FULL_RUN: boolean = isFullRun("FILES");
 
-/** The servers of a test: these, or all in a full run. */
-export const serversOr = (...usual: string[]): string[] => (IS_FULL_RUN ? [...SUPPORTED, "redis 8.8"] : usual);
+export const SERVERS: readonly string[] = [...SUPPORTED, "redis 8.8"];
+
+/** Like `test.for` with every server. Only the usual ones run outside a full run. */
+export const testServers = (...usual: string[]): ReturnType<typeof forChosen> =>
+  forChosen(test, SERVERS, (name) => IS_FULL_RUN || usual.includes(name));

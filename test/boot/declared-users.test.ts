@@ -1,10 +1,12 @@
 /** Tests declared users against changes at run time, across releases and versions, with real servers and the real handlers. */
+
 import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { passwordKeyName } from "../../model/names.ts";
 import { lineOf, parseDeclarations } from "../../model/start-checksums.ts";
+import { isFullRun } from "../full-run.ts";
 import { serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";
 import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
@@ -13,7 +15,7 @@ import { hashOf, UsersGroup, usersOn } from "./users-group.ts";
 import { until } from "./wait.ts";
 import { canLogIn, GROUP_PASSWORD, Workload } from "./workload.ts";
 
-const ALL = process.env.REDIS_HA_USERS === "all";
+const ALL = isFullRun("USERS");
 
 /** Makes the boot script of a pod report as that of release 0.3.0 did: without the field `acl`. */
 async function asRelease3(pod: Pod): Promise<void> {

@@ -1,12 +1,14 @@
 /** A server whose data a full copy will replace does not load it, and loses nothing by that. */
+
 import { randomBytes } from "node:crypto";
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
 import { redisFact } from "../../handlers/observe/replies.ts";
 import { hasDeferredLoad, RESTARTS_TO_LOAD } from "../../model/deferred-load.ts";
+import { forChosen } from "../full-run.ts";
 import { serverBinary } from "../servers/supported.ts";
-import { crash, INCR, IS_FULL_RUN, keysOf, reportOf, serversOr } from "./crashed-pod.ts";
+import { crash, INCR, IS_FULL_RUN, keysOf, reportOf, SERVERS } from "./crashed-pod.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
 import { Running } from "./running.ts";
@@ -118,10 +120,11 @@ async function keysWithoutMaster({ master, pod, args }: Scene): Promise<string[]
 }
 
 const KINDS: readonly Kind[] = ["aof", "rdb"];
-const SERVERS = [...serversOr("redis 7.0"), ...(IS_FULL_RUN && !LACKS_REDIS_6 ? ["redis 6.2"] : [])];
+const CASES = [...SERVERS, "redis 6.2"].flatMap((name) => KINDS.map((kind) => [name, kind] as const));
+const isChosen = (name: string): boolean => (IS_FULL_RUN ? name !== "redis 6.2" || !LACKS_REDIS_6 : name === "redis 7.0");
 
 describe.concurrent("a deferred load", () => {
-  test.for(SERVERS.flatMap((name) => KINDS.map((kind) => [name, kind] as const)))(
+  forChosen(test, CASES, ([name]) => isChosen(name))(
     "%s, %s: a plain server finds the old data before the copy, and the new data after it",
     async ([name, kind], context) => {
       const group = await scene(context, name, kind);
@@ -177,25 +180,26 @@ describe.concurrent("a deferred load", () => {
     await startDeferred(group);
   });
 
-  test.for(IS_FULL_RUN ? KINDS : KINDS.slice(0, 1))(
-    "%s: a server that fails while its files are hidden loses nothing",
-    async (kind, context) => {
-      const group = await scene(context, "redis 7.0", kind);
-      const { pod, args } = group;
-      const failToStart = async (): Promise<void> => {
-        expect(await pod.startRedis([...args, "--no-such-setting", "1"]).ended).toBe(1);
-        pod.kill();
-      };
-      await failToStart();
-      expect(await hasFile(pod, /deferred/)).toBe(true);
-      if (kind === "aof") {
-        await rm(join(pod.home, "redis", "empty.aof"));
-        expect(await plainKeys(group)).toBe("refused");
-      }
-      await failToStart();
-      expect(await plainKeys(group)).toEqual(["old"]);
-    },
-  );
+  forChosen(
+    test,
+    KINDS,
+    (kind) => IS_FULL_RUN || kind === "aof",
+  )("%s: a server that fails while its files are hidden loses nothing", async (kind, context) => {
+    const group = await scene(context, "redis 7.0", kind);
+    const { pod, args } = group;
+    const failToStart = async (): Promise<void> => {
+      expect(await pod.startRedis([...args, "--no-such-setting", "1"]).ended).toBe(1);
+      pod.kill();
+    };
+    await failToStart();
+    expect(await hasFile(pod, /deferred/)).toBe(true);
+    if (kind === "aof") {
+      await rm(join(pod.home, "redis", "empty.aof"));
+      expect(await plainKeys(group)).toBe("refused");
+    }
+    await failToStart();
+    expect(await plainKeys(group)).toEqual(["old"]);
+  });
 });
 
 describe.runIf(IS_FULL_RUN).concurrent("a deferred load, in full", () => {

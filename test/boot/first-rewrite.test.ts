@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
-import { AOF, crash, IS_FULL_RUN, reportOf, sandboxOf, serversOr, snapshotOf } from "./crashed-pod.ts";
+import { AOF, crash, IS_FULL_RUN, reportOf, sandboxOf, snapshotOf, testServers } from "./crashed-pod.ts";
 import type { Pod } from "./pod.ts";
 import { until } from "./wait.ts";
 
@@ -80,7 +80,7 @@ async function dataTime(pod: Pod): Promise<number> {
 }
 
 describe.concurrent("the writes after the copy", () => {
-  test.for(serversOr("redis 7.0"))("%s: are kept, and the report has the time of the last one", async (name, context) => {
+  testServers("redis 7.0")("%s: are kept, and the report has the time of the last one", async (name, context) => {
     const { replica, write } = await copied(context, name);
     await untilProven(replica);
     await write();

@@ -2,10 +2,12 @@
  * The kubelet stops containers without deleting their pod. `stop` is a stand-in for the kubelet. The servers, the
  * sentinels, the hook and the handlers' loop are real.
  */
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
 import { ENV } from "../../model/names.ts";
+import { isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { until } from "./wait.ts";
 import { GROUP_PASSWORD, Workload } from "./workload.ts";
@@ -72,8 +74,9 @@ const BUSY: readonly (readonly string[])[] = [
   ["debug", "sleep", "14"],
 ];
 
-for (const command of process.env.REDIS_HA_STOPS === "all" ? BUSY : BUSY.slice(0, 1)) {
-  test.concurrent(`the hook waits for a master that is busy with ${command[0]}`, TEST, async (context) => {
+for (const command of BUSY) {
+  const isChosen = isFullRun("STOPS") || command === BUSY[0];
+  test.runIf(isChosen).concurrent(`the hook waits for a master that is busy with ${command[0]}`, TEST, async (context) => {
     await expectHandOver(context, async (master) => {
       // The call gives up after 3 s, and the command goes on.
       expect(await master.call(...command)).toEqual([]);

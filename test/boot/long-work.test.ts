@@ -1,4 +1,5 @@
 /** Lag and long work, with real servers and the real handlers. Redis's delay settings stand in for gigabytes. */
+
 import { Registry } from "prom-client";
 import { expect, test } from "vitest";
 import { fromHandlers } from "../../cli/status/from-handlers.ts";
@@ -13,12 +14,14 @@ import { minReplicasOf } from "../../model/min-replicas.ts";
 import { ANNOTATION, ENV, GUARD_PORT, IN_SYNC_GATE, masterServiceName, REQUEST } from "../../model/names.ts";
 import type { WorkPhase } from "../../model/work.ts";
 import { verdictOf } from "../../page/model/verdict.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { pause, until } from "./wait.ts";
 import { Workload } from "./workload.ts";
 
-const IS_FULL = process.env.REDIS_HA_ADOPTION === "all";
-const VERSIONS = IS_FULL ? ["redis 7.0", "redis 8.8", "valkey 9.1"] : ["redis 7.0"];
+const IS_FULL = isFullRun("ADOPTION");
+const VERSIONS = ["redis 7.0", "redis 8.8", "valkey 9.1"];
+const testVersions = forChosen(test.concurrent, VERSIONS, (version) => IS_FULL || version === "redis 7.0");
 const TEST = { timeout: 240_000 };
 const SLOW_MS = 60_000;
 
@@ -52,7 +55,7 @@ async function expectProgress({ handlers }: Workload, pod: Pod, phase: WorkPhase
   );
 }
 
-test.concurrent.for(VERSIONS)("an adoption shows how far its save, copy, load and rewrite are: %s", TEST, async (version) => {
+testVersions("an adoption shows how far its save, copy, load and rewrite are: %s", TEST, async (version) => {
   await Workload.run(version, async (workload) => {
     const slow = ["--rdb-key-save-delay", "1000", "--key-load-delay", "1000", "--loading-process-events-interval-bytes", "1024"];
     // Without the preamble, Valkey too must write its own append-only file.

@@ -2,18 +2,20 @@
  * Changes the master of groups whose sentinels refuse the hello message of redis-ha. The refusal is a stand-in
  * (refusing-sentinels.ts). The servers, the sentinels, the boot scripts and the handlers' loop are real.
  */
+
 import { expect, onTestFinished, test } from "vitest";
 import { groupStatus } from "../../handlers/status/group-status.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Announcement } from "../../model/announcement.ts";
 import { masterServiceName, REQUEST } from "../../model/names.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { type Refusal, refuseHellos } from "./refusing-sentinels.ts";
 import { until } from "./wait.ts";
 import { GROUP_PASSWORD, Workload } from "./workload.ts";
 import { Writer } from "./writer.ts";
 
-const ALL = process.env.REDIS_HA_HELLO === "all";
+const ALL = isFullRun("HELLO");
 const MANIFEST = { args: ["--repl-diskless-sync-delay", "0", "--appendonly", "yes"] };
 const WAIT_MS = 60_000;
 const TEST_MS = 300_000;
@@ -117,9 +119,9 @@ async function startGroup(workload: Workload): Promise<Pod> {
   return await calm(workload);
 }
 
-test.each(ALL ? CASES : CASES.slice(0, 1))(
+forChosen(test, CASES, (one) => ALL || one === CASES[0])(
   "%s, %s: an adoption, a hand-over, a failover and a total outage",
-  async (refusal, version) => {
+  async ([refusal, version]) => {
     refuseHellos(() => refusal);
     await Workload.run(version, async (workload) => {
       const { handlers } = workload;

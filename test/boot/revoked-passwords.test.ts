@@ -2,12 +2,14 @@
  * A seeded property test with real servers and the real handlers: whatever happens to a group, no revoked password works
  * again, and no untouched user differs. REDIS_HA_USERS=all adds longer runs, volumes, and upgrades from Redis 6.2 and 7.0.
  */
+
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { readKey } from "../../handlers/secrets/kept-passwords.ts";
 import { recordIn } from "../../handlers/secrets/user-record-text.ts";
 import { recomputesCommands } from "../../model/acl-rules.ts";
 import { rulesInForce } from "../../model/user-record.ts";
+import { isFullRun } from "../full-run.ts";
 import { SEED } from "../seed.ts";
 import type { ServerBinary } from "../servers/install.ts";
 import { serverBinary } from "../servers/supported.ts";
@@ -17,7 +19,7 @@ import { hashOf, UsersGroup, usersOn } from "./users-group.ts";
 import { pause } from "./wait.ts";
 import { Workload } from "./workload.ts";
 
-const ALL = process.env.REDIS_HA_USERS === "all";
+const ALL = isFullRun("USERS");
 const PATIENCE = { timeout: 30_000, interval: 100 };
 
 /** Redis 6.2 and 7.0 print both in other words, which mean something else in later versions. */

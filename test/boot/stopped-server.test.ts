@@ -1,14 +1,16 @@
 /** A server that was stopped while its master was replaced shows the sentinels at once that they must not elect it. */
+
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, test } from "vitest";
 import { REDIS_PORT } from "../../model/names.ts";
+import { isFullRun } from "../full-run.ts";
 import { type Kind, startGroup } from "./guarded-group.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD } from "./sandbox.ts";
 import { until } from "./wait.ts";
 
-const ALL = process.env.REDIS_HA_STOPS === "all";
+const ALL = isFullRun("STOPS");
 const SLOW_MS = 60_000;
 const KINDS: readonly Kind[] = [{ version: "redis 7.0" }, { version: "redis 8.8" }, { version: "valkey 9.1", shell: "ash" }];
 
@@ -31,8 +33,9 @@ async function seenPriority(pod: Pod, server: Pod): Promise<string | undefined> 
   return start < 0 || value("runid") === "" ? undefined : value("slave-priority");
 }
 
-for (const kind of ALL ? KINDS : KINDS.slice(0, 1)) {
-  test.concurrent(`the first answer after a stop has priority 0: ${kind.version}`, { timeout: 240_000 }, async (context) => {
+for (const kind of KINDS) {
+  const chosenTest = test.runIf(ALL || kind === KINDS[0]).concurrent;
+  chosenTest(`the first answer after a stop has priority 0: ${kind.version}`, { timeout: 240_000 }, async (context) => {
     const { master, replica, otherReplica, untilReport } = await startGroup(context, { ...kind, withDefaults: true });
     const pods = [master, replica, otherReplica];
     for (const pod of pods) {

@@ -1,4 +1,5 @@
 /** Adoptions whose copy could get the plain Redis killed, or never end. Redis's delay setting stands in for gigabytes. */
+
 import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -10,6 +11,7 @@ import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { Cell } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";
+import { isFullRun } from "../full-run.ts";
 import { script } from "./lib/data.ts";
 import { eventsSoFar, waitForEvent } from "./lib/events.ts";
 import { GROUP, Plain, STEP_MS } from "./lib/plain.ts";
@@ -17,7 +19,7 @@ import { type Space, test } from "./lib/scenario.ts";
 import { loadSizedImage, SIZED_IMAGES } from "./lib/sized-images.ts";
 
 const LIMIT = { timeout: 600_000 };
-const FURTHER_IMAGES = env.REDIS_HA_E2E_IMAGES === undefined || env.REDIS_HA_ADOPTION === "all" ? SIZED_IMAGES : [];
+const IS_FULL = env.REDIS_HA_E2E_IMAGES === undefined || isFullRun("ADOPTION");
 const DEPLOYMENT: Cell = { kind: "Deployment", strategy: "default", pods: 1, storage: "memory" };
 const STATEFUL_SET: Cell = { ...DEPLOYMENT, kind: "StatefulSet" };
 
@@ -89,7 +91,7 @@ test.concurrent.for(SIZED_IMAGES)(
   },
 );
 
-test.concurrent.for(FURTHER_IMAGES)(
+test.runIf(IS_FULL).concurrent.for(SIZED_IMAGES)(
   "a nearly full Redis without writes is adopted, and its next replica waits for room: %s",
   LIMIT,
   async (image, { k8s, space }) => {
@@ -110,7 +112,7 @@ test.concurrent.for(FURTHER_IMAGES)(
   },
 );
 
-test.concurrent.for(FURTHER_IMAGES)(
+test.runIf(IS_FULL).concurrent.for(SIZED_IMAGES)(
   "one copy ends although its writes exceed the stock buffer: %s",
   LIMIT,
   async (image, { k8s, space }) => {

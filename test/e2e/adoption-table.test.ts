@@ -2,15 +2,16 @@
  * Gives a running plain Redis the one annotation, while clients write through its Service. If redis-ha refuses,
  * the test runs the commands that it prints. REDIS_HA_ADOPTION=all runs every set-up of test/adoption-table.ts.
  */
-import { env } from "node:process";
+
 import { describe, expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { CELLS, type Cell, titleOf } from "../adoption-table.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { commandsIn, GROUP, KEYS, PASSWORD, Plain, STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
 
-const ALL = env.REDIS_HA_ADOPTION === "all";
+const ALL = isFullRun("ADOPTION");
 const ALWAYS = [
   "Deployment of 1, claim, default",
   "StatefulSet of 1, memory, OnDelete",
@@ -19,7 +20,9 @@ const ALWAYS = [
 const LIMIT = { timeout: 480_000 };
 const ONE: Cell = { kind: "Deployment", strategy: "maxUnavailable", pods: 1, storage: "memory" };
 
-test.concurrent.for(CELLS.filter((cell) => ALL || ALWAYS.includes(titleOf(cell))).map((cell) => [titleOf(cell), cell] as const))(
+const TITLED_CELLS = CELLS.map((cell) => [titleOf(cell), cell] as const);
+
+forChosen(test.concurrent, TITLED_CELLS, ([title]) => ALL || ALWAYS.includes(title))(
   "%s",
   LIMIT,
   async ([, cell], { k8s, space }) => {

@@ -3,6 +3,7 @@
  * with `npm run suite -- charts` (REDIS_HA_CHARTS=all). REDIS_HA_CHARTS_FROM is the folder with the real charts. Name each
  * chart's folder like its values file, and run `helm dependency build` in it.
  */
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { env } from "node:process";
 import { afterAll, beforeAll, describe } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { PROJECT } from "../../scripts/driver/k8s.ts";
+import { isFullRun } from "../full-run.ts";
 import { test } from "./lib/scenario.ts";
 import { CHART_MS, chartOf, tryChart } from "./lib/try-chart.ts";
 
@@ -142,7 +144,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-describe.skipIf(env.REDIS_HA_CHARTS !== "all")("a chart with the shape", () => {
+describe.skipIf(!isFullRun("CHARTS"))("a chart with the shape", () => {
   test.for(SHAPES)("$name, with Helm $helm", { timeout: CHART_MS }, async (shape, { k8s, space }) => {
     const chart = { ...shape, folder: await chartOf(shape.name, folder), podAnnotations: ["checksum"], service: "shop-redis" };
     await tryChart(chart, k8s, space);

@@ -3,14 +3,15 @@
  * handlers pod must complete or revert the change, using only the state of Kubernetes, Redis and Sentinel. By default
  * the test interrupts a few steps. `npm run suite -- crash` (REDIS_HA_CRASH=all) interrupts every step.
  */
+
 import { join } from "node:path";
-import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect } from "vitest";
 import { REASON } from "../../model/reasons.ts";
 import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
 import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { sayRow } from "./lib/crash-row.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
 import { allHandlerPods, leader, leadingProcess, podOf } from "./lib/handlers.ts";
@@ -19,16 +20,14 @@ import { test } from "./lib/scenario.ts";
 import { type Breakpoint, type Moment, stopAt } from "./lib/stop-at.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
-const ALL = env.REDIS_HA_CRASH === "all";
+const ALL = isFullRun("CRASH");
 const EVERY: Readonly<Record<Moment["kind"], readonly string[]>> = {
   handover: ["paused", "equal", "voted", "promoted", "agreed", "patched", "routed", "cut", "demoted"],
   failover: ["detected", "voted", "promoted", "agreed", "patched"],
 };
 const FEW: typeof EVERY = { handover: ["promoted", "patched"], failover: ["promoted"] };
-const STEPS = ALL ? EVERY : FEW;
-const BREAKPOINTS: typeof EVERY = ALL
-  ? { handover: ["voted", "promoted", "agreed", "patched"], failover: EVERY.failover }
-  : { handover: ["promoted"], failover: [] };
+const BREAKPOINTS: typeof EVERY = { handover: ["voted", "promoted", "agreed", "patched"], failover: EVERY.failover };
+const FEW_BREAKPOINTS: typeof EVERY = { handover: ["promoted"], failover: [] };
 
 /** The maximum number of tries to set a breakpoint in the leader. A try fails if the Lease gets a new holder. */
 const ARM_TRIES = 5;
@@ -120,7 +119,10 @@ async function finished(group: Group, moment: Moment, how: string, leaseMs: numb
 const moments = (steps: typeof EVERY): Moment[] =>
   (["handover", "failover"] as const).flatMap((kind) => steps[kind].map((step) => ({ kind, step })));
 
-describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) => {
+const describeMoments = (every: typeof EVERY, few: typeof EVERY) =>
+  forChosen(describe, moments(every), ({ kind, step }) => ALL || few[kind].includes(step));
+
+describeMoments(EVERY, FEW)("the leader dies in a $kind at: $step", (moment) => {
   test("the other replica of the handlers completes the change", async ({ k8s, sharedGroup: group }) => {
     const dead = await stopLeaderAt(k8s, group, moment);
     breakpoint?.kill();
@@ -134,7 +136,7 @@ describe.each(moments(STEPS))("the leader dies in a $kind at: $step", (moment) =
   });
 });
 
-describe.each(ALL ? ["promoted"] : [])("the leader gets SIGTERM in a hand-over at: %s", (step) => {
+describe.runIf(ALL).each(["promoted"])("the leader gets SIGTERM in a hand-over at: %s", (step) => {
   test("it completes the hand-over before it ends", async ({ k8s, sharedGroup: group }) => {
     const moment = { kind: "handover", step } as const;
     const events = [
@@ -165,7 +167,7 @@ const ALONE = [
   { when: "as the master dies", led: false },
 ];
 
-describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead $when", ({ when, led }) => {
+describe.runIf(ALL).each(ALONE)("the replica of the handlers that leads is dead $when", ({ when, led }) => {
   test("the other replica of the handlers fails over and hands over", async ({ k8s, space }) => {
     const group = space.group();
     await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
@@ -206,7 +208,7 @@ describe.each(ALL ? ALONE : [])("the replica of the handlers that leads is dead 
   });
 });
 
-describe.each(moments(BREAKPOINTS))(
+describeMoments(BREAKPOINTS, FEW_BREAKPOINTS)(
   "the leader is stopped in a $kind at: $step, and resumes when another one leads",
   (moment) => {
     test("the former leader stops acting", async ({ k8s, sharedGroup: group }) => {

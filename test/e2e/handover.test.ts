@@ -3,8 +3,8 @@
  * (REDIS_HA_HANDOVER=all) also tests roll-outs of whole workloads, promotions by Sentinel's public commands, and a
  * hand-over without handlers.
  */
+
 import { join } from "node:path";
-import { env } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
@@ -15,13 +15,14 @@ import { gapText, servedGapMs } from "../../scripts/driver/client-pod.ts";
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, signal } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { isFullRun } from "../full-run.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
 import { withoutHandlers } from "./lib/handlers.ts";
 import { expectSteps } from "./lib/newest-timeline.ts";
 import { annotatedQuickstart } from "./lib/quickstart.ts";
 import { test } from "./lib/scenario.ts";
 
-const ALL = env.REDIS_HA_HANDOVER === "all";
+const ALL = isFullRun("HANDOVER");
 /** The first test requests ROUNDS hand-overs, and causes ROUNDS - 1 more by deleting the master's pod. */
 const ROUNDS = ALL ? 4 : 2;
 const EXPECTED = { replicas: 2, sentinels: 3 };
@@ -118,7 +119,7 @@ async function expectOneHandover(group: Group, workload: string): Promise<void> 
   expect((await verdict(group)).missing).toBe(0);
 }
 
-describe.each(ALL ? ["cache"] : [])("the Deployment %s", (name) => {
+describe.runIf(ALL).each(["cache"])("the Deployment %s", (name) => {
   test("a roll-out costs one hand-over", async ({ space }) => {
     const group = space.group(name);
     await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });
@@ -127,7 +128,7 @@ describe.each(ALL ? ["cache"] : [])("the Deployment %s", (name) => {
   });
 });
 
-describe.each(ALL ? ["store"] : [])("the StatefulSet %s", (name) => {
+describe.runIf(ALL).each(["store"])("the StatefulSet %s", (name) => {
   test("a roll-out costs one hand-over, unless its last pod is master", async ({ space }) => {
     const group = space.group(name);
     await space.apply({ file: join(EXAMPLES, "statefulset.yaml") });
@@ -143,7 +144,7 @@ describe.each(ALL ? ["store"] : [])("the StatefulSet %s", (name) => {
   });
 });
 
-describe.each(ALL ? ["sentinel"] : [])("promotion: %s", (promotion) => {
+describe.runIf(ALL).each(["sentinel"])("promotion: %s", (promotion) => {
   test("a hand-over and a failover with Sentinel's public commands only", async ({ k8s, space }) => {
     const group = space.group();
     await space.apply({ yaml: annotatedQuickstart(ANNOTATION.promotion, promotion) });
@@ -163,7 +164,7 @@ describe.each(ALL ? ["sentinel"] : [])("promotion: %s", (promotion) => {
   });
 });
 
-describe.each(ALL ? ["deleted"] : [])("without handlers the master's pod is %s", (how) => {
+describe.runIf(ALL).each(["deleted"])("without handlers the master's pod is %s", (how) => {
   test("its preStop hook hands over through Sentinel, without a lost write", async ({ k8s, space }) => {
     const group = space.group();
     await space.apply({ file: join(EXAMPLES, "quickstart.yaml") });

@@ -2,7 +2,7 @@
  * Tests that a planned change of master shows clients only a closed connection. REDIS_HA_HANDOVER=all repeats each kind
  * of change: 20 hand-overs, 20 deletions of the master's pod, 5 hand-overs beside a deleted replica, and 5 roll-outs.
  */
-import { env } from "node:process";
+
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { REQUEST } from "../../model/names.ts";
@@ -10,10 +10,11 @@ import { gapText } from "../../scripts/driver/client-pod.ts";
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import type { HoldersOptions } from "../../scripts/writer/holders.ts";
+import { isFullRun } from "../full-run.ts";
 import { verdict } from "./lib/fault.ts";
 import { test } from "./lib/scenario.ts";
 
-const ALL = env.REDIS_HA_HANDOVER === "all";
+const ALL = isFullRun("HANDOVER");
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const EACH = 2;
 /** The kinds of failure that are no reply of a server. */
@@ -101,9 +102,9 @@ async function expectQuietChange(group: Group, { what, make, continuing = 2 }: C
   expect((await infoOf(group, (await group.master()).ip))("sync_partial_err"), "refused partial resyncs").toBe("0");
 }
 
-for (const change of CHANGES.filter(({ times }) => times > 0)) {
+for (const change of CHANGES) {
   const title = `${change.what}: clients that write, block or subscribe get no error reply and lose no write`;
-  test(title, { timeout: 2 * WHOLE_MS + change.times * 60_000 }, async ({ sharedGroup: group }) => {
+  test.runIf(change.times > 0)(title, { timeout: 2 * WHOLE_MS + change.times * 60_000 }, async ({ sharedGroup: group }) => {
     const target = await group.throughService();
     // The consumer group exists already if an earlier test has run.
     await group.client.commands(target, [["XGROUP", "CREATE", "held:stream", "held", "$", "MKSTREAM"]]);

@@ -2,7 +2,7 @@
  * Groups on the stand-ins for today's official images (scripts/cluster/images/stand-ins.ts). `npm run test:images`
  * (REDIS_HA_IMAGES=all) also takes each image through its faults, and counts the zombies on BusyBox.
  */
-import { env } from "node:process";
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { beforeAll, describe, expect } from "vitest";
@@ -14,6 +14,7 @@ import { packagesOf, STAND_INS } from "../../scripts/cluster/images/stand-ins.ts
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { signal } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { isFullRun } from "../full-run.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
 import { filter, unfilter } from "./lib/firewall.ts";
@@ -24,7 +25,7 @@ import { test } from "./lib/scenario.ts";
 import { untilSettled } from "./lib/settled.ts";
 import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
 
-const ALL = env.REDIS_HA_IMAGES === "all";
+const ALL = isFullRun("IMAGES");
 const THREE = { replicas: 2, sentinels: 3 };
 const ALPINE = "docker.io/library/redis:8.8-alpine";
 const HARDENED = "docker.io/library/redis:8.8-hardened";

@@ -2,8 +2,8 @@
  * A group with TLS and a server certificate for the names of the Service. `npm run suite -- tls` (REDIS_HA_TLS=all) also
  * tests a renewal under another CA, for which the sentinels restart one after the other.
  */
+
 import { join } from "node:path";
-import { env } from "node:process";
 import { expect } from "vitest";
 import type { PemPair } from "../../certs/authority.ts";
 import { REDIS_PORT, REQUEST, SENTINEL_PORT } from "../../model/names.ts";
@@ -12,13 +12,14 @@ import { noticedIn } from "../../scripts/driver/client-pod.ts";
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, signal } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
+import { isFullRun } from "../full-run.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
 import { expectSteps } from "./lib/newest-timeline.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { makeDayAuthority, makeTlsSecret, renewTlsSecret, TLS_SERVICE } from "./lib/tls.ts";
 
-const ALL = env.REDIS_HA_TLS === "all";
+const ALL = isFullRun("TLS");
 const EXPECTED = { replicas: 2, sentinels: 3 };
 /**
  * The time limit of the test, in ms. It is long because after a renewal the sentinels take turns to restart, and each

@@ -1,4 +1,5 @@
 /** Real Redis and Valkey processes on loopback, for the tests and the benchmark of the archive. */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
@@ -8,6 +9,7 @@ import { Redis, type RedisOptions } from "ioredis";
 import { condaPrefix } from "../../../scripts/cluster/build/conda.ts";
 import { packagesOf, STAND_INS } from "../../../scripts/cluster/images/stand-ins.ts";
 import { until } from "../../boot/wait.ts";
+import { isFullRun } from "../../full-run.ts";
 import { reserveNetwork } from "../../servers/network.ts";
 
 const VERSIONS = {
@@ -19,8 +21,8 @@ const VERSIONS = {
 export type Version = keyof typeof VERSIONS;
 export const ALL_VERSIONS = Object.keys(VERSIONS) as Version[];
 
-/** REDIS_HA_ARCHIVE=all: every version, and the long waits. */
-export const THOROUGH: boolean = process.env.REDIS_HA_ARCHIVE === "all";
+/** A full run adds the tests with long waits. */
+export const THOROUGH: boolean = isFullRun("ARCHIVE");
 
 export const PATIENCE_MS: number = THOROUGH ? 600_000 : 90_000;
 const PORT = 6379;

@@ -1,0 +1,37 @@
+/** The one switch for the long variants of tests. `npm test -- --all` sets it. Without it, they count as skipped. */
+import { env } from "node:process";
+import type { SuiteAPI, TestAPI } from "vitest";
+
+export const FULL_RUN = { REDIS_HA_TESTS: "all" } as const;
+
+/** Each of these subjects also has a switch of its own, such as REDIS_HA_CRASH=all. A new test needs none. */
+type Subject =
+  | "ADOPTION"
+  | "ARCHIVE"
+  | "CHARTS"
+  | "CRASH"
+  | "FILES"
+  | "HANDOVER"
+  | "HELLO"
+  | "IMAGES"
+  | "STOPS"
+  | "TLS"
+  | "USERS";
+
+/** Use it as `test.runIf(isFullRun())(…)`, so that the test is counted when it is left out. */
+export const isFullRun = (subject?: Subject): boolean =>
+  env.REDIS_HA_TESTS === FULL_RUN.REDIS_HA_TESTS || (subject !== undefined && env[`REDIS_HA_${subject}`] === "all");
+
+/**
+ * Like `test.for(cases)` or `describe.for(cases)`, but skips the cases that are not chosen:
+ * `forChosen(test, VERSIONS, (version) => isFullRun() || version === "redis 7.0")("%s", …)`.
+ */
+export function forChosen<Case>(
+  api: Pick<TestAPI, "runIf"> | Pick<SuiteAPI, "runIf">,
+  cases: readonly Case[],
+  isChosen: (one: Case) => boolean,
+): (title: string, ...optionsAndBody: unknown[]) => void {
+  return (...definition) => {
+    for (const one of cases) Reflect.apply((api as TestAPI).runIf(isChosen(one)).for([one]), undefined, definition);
+  };
+}
