@@ -1,7 +1,6 @@
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { AloneLast } from "./scripts/file-order.ts";
+import { PATIENT } from "./test/wait-limit.ts";
 
 /** Tests that simulate thousands of groups. They use all CPUs, so they run as a separate project. */
 const SEEDS = "test/simulation/{seeds,growth}.test.ts";
@@ -9,17 +8,29 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
-const UNIT = { setupFiles: ["test/seed.ts"], testTimeout: 60_000 };
+const UNIT = { ...PATIENT, setupFiles: [...PATIENT.setupFiles, "test/seed.ts"], testTimeout: 60_000 };
 const UNIT_FILES = "test/{unit,scenarios,simulation}/**/*.test.ts";
 
 /**
- * Most unit files take less time than loading their modules, so they share a process. A file gets its own if it replaces a
- * module, the clock or another part of the process, or measures its memory.
+ * Most unit files take less time than loading their modules, so they share a process. These get their own.
+ * test/shared-process.ts fails a file that is missing here.
  */
-const NEEDS_OWN_PROCESS = /\bvi\.|node:v8|memoryUsage|\bgc\b|\benv\.\w+ = |process\.(chdir|on)\b/;
-const ISOLATED = globSync(UNIT_FILES, { cwd: import.meta.dirname }).filter((file) =>
-  NEEDS_OWN_PROCESS.test(readFileSync(join(import.meta.dirname, file), "utf8")),
-);
+const OWN_PROCESS = [
+  // They replace a module.
+  "bench/failover",
+  "cli/install-forbid",
+  "demo/ways",
+  "handlers/background",
+  "handlers/cut",
+  "handlers/memory-budget",
+  // It sets a variable that a module reads when it is loaded.
+  "demo/download",
+  // They count the objects or measure the memory of the process.
+  "handlers/abandoned",
+  "handlers/group-tls",
+  "handlers/held-services",
+  "handlers/tls-supervisor",
+].map((name) => `test/unit/${name}.test.ts`);
 
 /** How many clusters run the cluster tests side by side (docs/design/build.md). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
@@ -34,8 +45,17 @@ export default defineConfig({
     maxWorkers: 3,
     sequence: { sequencer: AloneLast },
     projects: [
-      { test: { ...UNIT, name: "unit", include: [UNIT_FILES], exclude: [PROCESSES, SEEDS, ...ISOLATED], isolate: false } },
-      { test: { ...UNIT, name: "unit-isolated", include: ISOLATED, exclude: [PROCESSES, SEEDS] } },
+      {
+        test: {
+          ...UNIT,
+          name: "unit",
+          include: [UNIT_FILES],
+          exclude: [PROCESSES, SEEDS, ...OWN_PROCESS],
+          isolate: false,
+          setupFiles: [...UNIT.setupFiles, "test/shared-process.ts"],
+        },
+      },
+      { test: { ...UNIT, name: "unit-isolated", include: OWN_PROCESS } },
       {
         test: {
           name: "simulation",
@@ -44,6 +64,7 @@ export default defineConfig({
       },
       {
         test: {
+          ...PATIENT,
           name: "process",
           include: [PROCESSES],
           fileParallelism: false,
@@ -51,6 +72,7 @@ export default defineConfig({
       },
       {
         test: {
+          ...PATIENT,
           name: "page",
           include: ["test/page/**/*.test.ts"],
           fileParallelism: false,

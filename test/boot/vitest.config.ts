@@ -1,4 +1,5 @@
 import { defineConfig } from "vitest/config";
+import { PATIENT } from "../wait-limit.ts";
 
 /**
  * Tests the boot scripts with real servers: `vitest run --config test/boot/vitest.config.ts`. The first run downloads
@@ -6,6 +7,7 @@ import { defineConfig } from "vitest/config";
  */
 export default defineConfig({
   test: {
+    ...PATIENT,
     name: "boot",
     root: import.meta.dirname,
     include: ["**/*.test.ts"],

@@ -27,7 +27,8 @@ function mount(files: Record<string, string>): void {
 }
 const files = ({ cert, key }: PemPair): Record<string, string> => ({ "tls.crt": cert, "tls.key": key, "ca.crt": authority.cert });
 
-function start(pollMs = 10_000, onPair: (pair: ServingPair) => void = () => undefined) {
+/** By default no poll comes during a test, so only the watch of the directory can see a change. */
+function start(pollMs = 3_600_000, onPair: (pair: ServingPair) => void = () => undefined) {
   const pairs: ServingPair[] = [];
   keeper = watchCertificates({
     directory,
@@ -60,7 +61,7 @@ test("serves the files of the directory, and new ones as soon as they are there"
   expect(keeper.ready()).toBe(true);
   const two = await leaf();
   mount(files(two));
-  await vi.waitFor(() => expect(pairs.at(-1)?.cert).toBe(two.cert), { timeout: 2000, interval: 10 });
+  await vi.waitFor(() => expect(pairs.at(-1)?.cert).toBe(two.cert));
 });
 
 test("waits for a directory that is still empty", async () => {
@@ -92,12 +93,12 @@ test("keeps the old pair if the new one is incomplete, does not match, has expir
   await new Promise((resolve) => setTimeout(resolve, 200));
   expect([pairs.length, keeper.ready()]).toEqual([1, true]);
   refuse = false;
-  await vi.waitFor(() => expect(pairs.at(-1)?.cert).toBe(two.cert), { timeout: 2000, interval: 10 });
+  await vi.waitFor(() => expect(pairs.at(-1)?.cert).toBe(two.cert));
 });
 
 test("is not ready with an expired certificate", async () => {
   mount(files(await leaf(1500)));
   const { keeper } = start();
   await keeper.firstPair;
-  await vi.waitFor(() => expect(keeper.ready()).toBe(false), { timeout: 3000 });
+  await vi.waitFor(() => expect(keeper.ready()).toBe(false));
 });

@@ -110,12 +110,12 @@ describe("keepCertificates", () => {
     await ready();
     const before = bundle();
     api.drop(SECRET);
-    await vi.waitFor(() => expect(one.pairs.length).toBe(2), { interval: 5, timeout: 3000 });
+    await vi.waitFor(() => expect(one.pairs.length).toBe(2));
     expect(reasons).toEqual(["CertificateCreated", "CertificateRepaired"]);
     expect(bundle()).toContain(before);
     expect(bundle()).toContain(one.pairs[1]?.ca);
     api.put(SECRET, { ...secret(), data: { ...secret().data, "tls.key": "Z2FyYmFnZQ==" } } as Secret);
-    await vi.waitFor(() => expect(one.pairs.length).toBe(3), { interval: 5, timeout: 3000 });
+    await vi.waitFor(() => expect(one.pairs.length).toBe(3));
     expect(one.pairs[2]?.ca).toBe(one.pairs[1]?.ca);
     expect(reasons.at(-1)).toBe("CertificateRepaired");
     expect(one.keeper.ready()).toBe(true);
@@ -156,9 +156,9 @@ describe("keepCertificates", () => {
     const { data } = secret();
     await vi.waitFor(() => expect(api.watches()).toBe(1), { interval: 5 });
     api.drop(SECRET);
-    await vi.waitFor(() => expect(secret()?.data).toEqual(data), { interval: 5, timeout: 3000 });
+    await vi.waitFor(() => expect(secret()?.data).toEqual(data));
     api.put(SECRET, { ...secret(), data: { ...data, "ca.key": "Z2FyYmFnZQ==" } } as Secret);
-    await vi.waitFor(() => expect(secret().data).toEqual(data), { interval: 5, timeout: 3000 });
+    await vi.waitFor(() => expect(secret().data).toEqual(data));
     await vi.waitFor(() => expect(reasons).toEqual(["CertificateCreated", "CertificateRepaired", "CertificateRepaired"]));
     expect(one.pairs.length).toBe(1);
     expect(api.seen.filter((line) => line.includes("mutatingwebhookconfigurations"))).toEqual([]);

@@ -24,7 +24,7 @@ test("a client that does not read its answer is disconnected", async () => {
   lazy.write("GET /timelines HTTP/1.1\r\nHost: x\r\n\r\n");
   const open = (): Promise<number> => new Promise((resolve) => admin.server.getConnections((_, count) => resolve(count)));
   await expect.poll(open).toBe(1);
-  await expect.poll(open, { timeout: 5000 }).toBe(0);
+  await expect.poll(open).toBe(0);
   lazy.destroy();
   await admin.close();
 });

@@ -155,8 +155,8 @@ describe("serve", () => {
     });
     const identity = (api.objects.get(PATH.leases("sys", "redis-ha-handlers")) as { spec?: { holderIdentity?: string } }).spec;
     const pod = identity?.holderIdentity?.replace(/_[0-9a-f]{8}$/, "");
-    await expect.poll(() => heard, { timeout: 3000 }).toContain(`"pod":"${pod}"`);
-    await expect.poll(() => heard, { timeout: 3000 }).toMatch(/"leads":true,"leader":"[^"_]+","handlers":true/);
+    await expect.poll(() => heard).toContain(`"pod":"${pod}"`);
+    await expect.poll(() => heard).toMatch(/"leads":true,"leader":"[^"_]+","handlers":true/);
     await one.stop();
     running = undefined;
     await ended;

@@ -40,7 +40,7 @@ async function setUp(ident: string, state: AddressState) {
   return { links, port, address, connect, server, pod };
 }
 
-const reaches = (link: Link | undefined, state: string): Promise<void> => vi.waitFor(() => expect(link?.state).toBe(state), 5000);
+const reaches = (link: Link | undefined, state: string): Promise<void> => vi.waitFor(() => expect(link?.state).toBe(state));
 
 test.each([
   ["redis-ha uid=own", "held", true],
@@ -69,7 +69,7 @@ test("an open connection to an outdated pod keeps working; the next connection o
   await reaches(link, "up");
   address.state = "unknown";
   expect(await link?.call(["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "no"])).toBe(1);
-  await vi.waitFor(() => expect(link?.call(CHANGE)).rejects.toThrow("another pod"), 5000);
+  await vi.waitFor(() => expect(link?.call(CHANGE)).rejects.toThrow("another pod"));
   address.state = "held";
   expect(await link?.call(CHANGE)).toBe("OK");
 });

@@ -30,11 +30,11 @@ test("a server at the address of an ended pod gets no password", async () => {
   const links = new GroupLinks({ masterName: "shop.cache", wake: () => undefined, onEvent: () => undefined });
   try {
     links.sync([pod], PASSWORD);
-    await vi.waitFor(() => expect(heard[0]).toContain(PASSWORD), 5000);
+    await vi.waitFor(() => expect(heard[0]).toContain(PASSWORD));
     links.sync([{ ...pod, ended: true }], PASSWORD);
     const before = heard.length;
     last?.destroy();
-    await vi.waitFor(() => expect(heard.slice(before).some((text) => text.includes("setname"))).toBe(true), 5000);
+    await vi.waitFor(() => expect(heard.slice(before).some((text) => text.includes("setname"))).toBe(true));
     expect(heard.slice(before).join("")).not.toContain(PASSWORD);
   } finally {
     links.close();

@@ -165,8 +165,7 @@ const lift = (name: string): string[] => [`${name}: CLIENT UNPAUSE`, `${name}: C
 const [HOLD, LIFT] = [hold("a"), lift("a")];
 const USUAL = [FIRST_PAUSE, ...HOLD, "Service patched", `a: ${DEMOTED}`, ...LIFT];
 
-const untilLifted = ({ calls }: Setup): Promise<void> =>
-  vi.waitFor(() => expect(calls).toContain("a: CLIENT UNPAUSE"), { timeout: 4000 });
+const untilLifted = ({ calls }: Setup): Promise<void> => vi.waitFor(() => expect(calls).toContain("a: CLIENT UNPAUSE"));
 
 /** Makes the command that demotes the old master fail this many times. */
 function failing(times: number, failure: Failure = "lost"): (words: string) => Failure {

@@ -61,7 +61,7 @@ function open(port: number, tls: () => TlsClient | undefined): Link {
   return link;
 }
 
-const become = (link: Link, state: LinkState): Promise<void> => expect.poll(() => link.state, { timeout: 4000 }).toBe(state);
+const become = (link: Link, state: LinkState): Promise<void> => expect.poll(() => link.state).toBe(state);
 
 test("a link by address accepts a certificate for the Service's name, and is refused after the server is killed", async () => {
   const port = await freePort();
@@ -138,7 +138,7 @@ test.each([
   links.sync(member === undefined ? [] : [member.pod], "s3cret");
   const address = { ip: "127.0.0.1", port: (proxy.address() as AddressInfo).port };
   const plain = { pod: "plain", uid: "uid-plain", address, createdAt: 0, terminating: false };
-  await expect.poll(async () => (await links.readOutsiders([plain]))[0]?.redis.state, { timeout: 4000 }).toBe(state);
+  await expect.poll(async () => (await links.readOutsiders([plain]))[0]?.redis.state).toBe(state);
   expect(Buffer.concat(heard).includes("s3cret")).toBe(isSent);
 });
 

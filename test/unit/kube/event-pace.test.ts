@@ -83,7 +83,7 @@ test("an object whose event was dropped is outdated until a list replaces it", a
   expect(watch.outdatedForMs("busy/a")).toBe(0);
   send("MODIFIED", "busy", "a", { large: "x".repeat(MAX_WAITING) });
   send("MODIFIED", "calm", "c");
-  await vi.waitFor(() => expect(events).toHaveLength(3), 5000);
+  await vi.waitFor(() => expect(events).toHaveLength(3));
   drain();
   await vi.waitFor(() => expect(watch.outdatedForMs("busy/a")).toBeGreaterThan(0));
   expect(watch.outdatedForMs("calm/c")).toBe(0);

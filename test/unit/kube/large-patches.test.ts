@@ -70,7 +70,7 @@ test("32 requests for the Services of a namespace run at once; the others wait, 
   );
   const toJSON = vi.fn(() => ({}));
   const patches = Array.from({ length: 400 }, (_, at) => kube.mergePatch(PATH.services("a", `former-${at}`), { toJSON }));
-  await vi.waitFor(() => expect(held.length).toBeGreaterThanOrEqual(32), { timeout: 4000 });
+  await vi.waitFor(() => expect(held.length).toBeGreaterThanOrEqual(32));
   await kube.mergePatch(PATH.services("b", "master"), {});
   await kube.get(PATH.leases("a", "redis-ha"));
   expect(toJSON).toHaveBeenCalledTimes(32);

@@ -34,7 +34,7 @@ test("a watch, a list and a request parse no oversized map, and keep the other f
   const parse = vi.spyOn(JSON, "parse");
   api.put(PATH.pods("ns", "a"), pod("a", 100_000));
   api.put(PATH.secrets("ns", "a"), { metadata: { name: "a" }, data: keys(100_000) } as Secret);
-  await vi.waitFor(() => expect(watch.items().size).toBe(1), 5000);
+  await vi.waitFor(() => expect(watch.items().size).toBe(1));
   watch.stop();
   const { items } = await kube.list<Pod>(PATH.pods("ns"));
   for (const found of [watch.items().get("ns/a"), items[0], await kube.get<Pod>(PATH.pods("ns", "a"))])

@@ -149,7 +149,7 @@ describe("watchObjects", () => {
     api.put(at("last"), pod("last"));
     await vi.waitFor(() => expect(events).toEqual(["ADDED last"]), 20_000);
     firstPage.resolve(page as never);
-    await vi.waitFor(() => expect(list.mock.calls.length).toBeGreaterThan(2), 5000);
+    await vi.waitFor(() => expect(list.mock.calls.length).toBeGreaterThan(2));
     expect(list.mock.calls[2]?.[1]?.query?.continue, "the next request begins a new list").toBeUndefined();
   });
 
