@@ -1,8 +1,8 @@
-# Values for the chart valkey 0.11.0 of valkey-io with replicas and a password. The release is named `shop`.
+# Values for the chart valkey 1.x of valkey-io with replicas and a password. The release is named `shop`.
 replica:
   enabled: true
-  replicas: 2
-  persistence: { size: 1Gi }
+  replicas: 3 # with the master
+persistence: { enabled: true, size: 1Gi }
 auth:
   enabled: true
   aclUsers: { default: { permissions: "~* &* +@all", password: change-me } }

@@ -34,15 +34,25 @@ const NONE = { replicas: 0 };
  */
 const WELL_KNOWN = [
   {
+    // Version 1.x of the chart, as in the next entry. It needs Valkey 9.
     name: "valkey-io",
     service: "shop-valkey",
-    container: "shop-valkey",
+    container: "valkey",
     hasVolumes: false,
     podAnnotations: ["podAnnotations.step"],
-    values: { image: { tag: "8" } },
+    values: { image: { tag: "9" } },
   },
   {
     name: "valkey-io-replica",
+    service: "shop-valkey",
+    container: "valkey",
+    password: "change-me",
+    hasVolumes: true,
+    podAnnotations: ["podAnnotations.step"],
+    values: { image: { tag: "9" } },
+  },
+  {
+    name: "valkey-io-0-replica",
     service: "shop-valkey",
     container: "shop-valkey",
     password: "change-me",
