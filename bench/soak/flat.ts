@@ -42,12 +42,12 @@ const BUCKET_MS = 60_000;
  * The maximum allowed memory growth over the measured time, in MiB. For example, a leak of 100 KiB for each fault
  * exceeds this limit after about 120 measured faults.
  */
-const MAX_GROWTH_MIB = 12;
+export const MAX_GROWTH_MIB = 12;
 /**
  * How many more sockets may be open at the end than at the start. The margin allows for connections to pods that have
  * just started or ended, and for a request in progress.
  */
-const MAX_SOCKETS_MORE = 4;
+export const MAX_SOCKETS_MORE = 4;
 
 /**
  * Checks the samples of one process for growth. Returns undefined if they cover less than `leastMs` after the warm-up.

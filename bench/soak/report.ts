@@ -4,7 +4,7 @@ import { circumstances, replaceBetween, table } from "../../scripts/markdown.ts"
 import { CONVERGED_MS } from "../matrix/judge.ts";
 import { quantile } from "../quantile.ts";
 import type { Episode } from "./episode.ts";
-import type { Flat } from "./flat.ts";
+import { type Flat, MAX_GROWTH_MIB, MAX_SOCKETS_MORE } from "./flat.ts";
 import type { GroupVerdict } from "./judge.ts";
 
 export interface SoakResults {
@@ -75,21 +75,18 @@ function faultsTable(episodes: readonly Episode[]): string {
 }
 
 function handlersTable(handlers: SoakResults["handlers"]): string {
-  const rows = handlers.flatMap(({ pod, flat }) =>
-    flat === undefined
-      ? []
-      : [
-          [
-            pod,
-            `${flat.minutes} min`,
-            `${flat.rssFrom} → ${flat.rssTo} MiB, peak ${flat.rssMost}`,
-            `${flat.rssPerHour} MiB/h ${flat.memoryFlat ? "✓" : "✗"}`,
-            `${flat.socketsFrom} → ${flat.socketsTo} ${flat.connectionsFlat ? "✓" : "✗"}`,
-          ],
-        ],
-  );
+  const rows = handlers
+    .flatMap(({ flat }) => flat ?? [])
+    .map((flat, at) => [
+      String(at + 1),
+      `${flat.minutes} min`,
+      `${flat.rssFrom} → ${flat.rssTo} MiB, peak ${flat.rssMost}`,
+      `${flat.rssPerHour} MiB/h ${flat.memoryFlat ? "✓" : "✗"}`,
+      `${flat.socketsFrom} → ${flat.socketsTo} ${flat.connectionsFlat ? "✓" : "✗"}`,
+    ]);
   if (rows.length === 0) return "No redis-ha process ran long enough to measure its memory.";
-  return table(["handler", "measured for", "resident memory", "slope", "open sockets"], rows);
+  const legend = `✓ means that the slope adds up to at most ${MAX_GROWTH_MIB} MiB in the measured time, and that at most ${MAX_SOCKETS_MORE} more sockets are open at its end.`;
+  return `${table(["handlers process", "measured for", "resident memory", "slope", "open sockets"], rows)}\n\n${legend}`;
 }
 
 const ms = (value: number): string => (value >= 10_000 ? `${(value / 1000).toFixed(1)} s` : `${Math.round(value)} ms`);
