@@ -1,6 +1,6 @@
 /** The one switch for the long variants of tests. `npm test -- --all` sets it. Without it, they count as skipped. */
 import { env } from "node:process";
-import type { SuiteAPI, TestAPI } from "vitest";
+import type { SuiteAPI, TestAPI, TestOptions } from "vitest";
 
 export const FULL_RUN = { REDIS_HA_TESTS: "all" } as const;
 
@@ -27,11 +27,16 @@ export const isFullRun = (subject?: Subject): boolean =>
  * `forChosen(test, VERSIONS, (version) => isFullRun() || version === "redis 7.0")("%s", …)`.
  */
 export function forChosen<Case>(
-  api: Pick<TestAPI, "runIf"> | Pick<SuiteAPI, "runIf">,
+  api: Pick<TestAPI, "for"> | Pick<SuiteAPI, "for">,
   cases: readonly Case[],
   isChosen: (one: Case) => boolean,
-): (title: string, ...optionsAndBody: unknown[]) => void {
-  return (...definition) => {
-    for (const one of cases) Reflect.apply((api as TestAPI).runIf(isChosen(one)).for([one]), undefined, definition);
+): (title: string, ...rest: [body: unknown] | [options: TestOptions, body: unknown]) => void {
+  return (title, ...rest) => {
+    const [options, body] = rest.length === 2 ? rest : [{}, rest[0]];
+    for (const one of cases) {
+      // An option, because `describe.for` ignores a `runIf` or `skip` before it.
+      const skip = isChosen(one) ? {} : { skip: true };
+      Reflect.apply((api as TestAPI).for([one]), undefined, [title, { ...options, ...skip }, body]);
+    }
   };
 }
