@@ -9,6 +9,8 @@ export interface CopyLoad {
     readonly cowBytes: number;
     readonly cowAgeS: number;
   };
+  /** the last snapshot; absent: there was none, or its copy-on-write is unknown */
+  readonly lastFork?: { readonly cowBytes: number; readonly ageS: number };
   /** counts the changes of data, and falls after each save */
   readonly changes: number;
   /** counts the bytes that clients have sent */
@@ -49,24 +51,48 @@ export interface SourceHistory {
   /** of the last seconds, the newest first */
   readonly rates: readonly WriteRate[];
   /** the bytes that one change duplicates, as the last long fork has shown */
-  readonly cowPerChange: number | undefined;
+  readonly cowPerChange?: number | undefined;
   readonly fullSyncs: number;
   /** the largest buffer since the last copy began */
   readonly peakBufferBytes: number;
-  readonly overflows: number;
+  /** a replica has asked for another full sync in this round, because its buffer ran over */
+  readonly hasOverflowed?: boolean;
+  /** `GuardReport.aborts`, and whether it has risen in this round */
+  readonly aborts?: number | undefined;
+  readonly isAborted?: boolean;
+  /** the copy-on-write and the buffer, and how much they have grown since the round before */
+  readonly syncBytes: number;
+  readonly growthBytes: number;
   /** how many copies in a row were given up */
   readonly failures: number;
-  readonly postponed: Postponement | undefined;
+  readonly postponed?: Postponement | undefined;
 }
 
 export interface Postponement {
   /** stays the same, because each new text causes another Event */
   readonly message: string;
-  readonly notBefore: number;
+  readonly at: number;
+  readonly pauseS: number;
   /** the limits and the writes at that time. The wait ends early if a limit changes, or if the writes fall */
   readonly limits: string;
-  readonly rate: WriteRate;
+  readonly changes: number;
 }
+
+export type Settings = Readonly<Record<string, string>>;
+
+/** A setting that redis-ha has changed on the server with this run ID. */
+export interface Tuned {
+  readonly setting: string;
+  readonly runId: string;
+  /** the user's value */
+  readonly was: string;
+  readonly is: string;
+  /** how often redis-ha has run CONFIG SET for it */
+  readonly sets: number;
+}
+
+/** The annotation MARK.tuning, by which a new leader tells redis-ha's values from the user's. */
+export type Tuning = readonly Tuned[];
 
 /** The plain Redis of an adoption, as it last answered. */
 export interface AdoptionSource {
@@ -78,6 +104,10 @@ export interface AdoptionSource {
 }
 
 export interface CopiesMemory {
+  /** `GuardReport.aborts` of the last round, by run ID */
+  readonly guardAborts?: ReadonlyMap<string, number>;
+  /** the record, while the master Service has an older one */
+  readonly unrecordedTuning?: Tuning | undefined;
   readonly sourceHistory?: SourceHistory | undefined;
   readonly adoptionSource?: AdoptionSource | undefined;
 }

@@ -1,4 +1,5 @@
 /** The actions on a server that sends full copies. */
+import type { Settings, Tuned, Tuning } from "./copies.ts";
 import type { Address } from "./facts.ts";
 
 /** A server of the group, or a plain Redis. `name` and `uid` are those of its pod. */
@@ -12,9 +13,17 @@ export interface CopyServer {
 export interface TuneCopiesAction {
   readonly kind: "tune-copies";
   readonly server: CopyServer;
-  readonly settings: Readonly<Record<string, string>>;
+  readonly settings: Settings;
+  /** what to add to the record; absent: the action puts the user's values back */
+  readonly changes?: readonly Omit<Tuned, "sets">[];
   /** what to report as BufferResized */
   readonly message?: string;
+}
+
+/** Writes the annotation MARK.tuning. */
+export interface RecordTuningAction {
+  readonly kind: "record-tuning";
+  readonly tuning: Tuning;
 }
 
 /** Closes the connections of the replicas at these addresses. A server ends its fork with the last of them. */

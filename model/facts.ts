@@ -9,7 +9,7 @@ import type { BootReport } from "./boot-report.ts";
 import type { CarriedRecord } from "./carried.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
 import type { Comparison, Workload } from "./comparison.ts";
-import type { CopyLoad, ServerMemory } from "./copies.ts";
+import type { CopyLoad, ServerMemory, Tuning } from "./copies.ts";
 import type { GuardReport } from "./guard.ts";
 import type { JoinedClaims } from "./joined-claims.ts";
 import type { NodeLoss, Nodes } from "./nodes.ts";
@@ -304,6 +304,7 @@ export interface ServiceFact {
   readonly restoration?: Restoration;
   readonly moves?: MoveRecord;
   readonly joined?: JoinedClaims;
+  readonly tuning?: Tuning;
   readonly carried?: CarriedRecord;
 }
 

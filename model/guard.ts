@@ -44,16 +44,25 @@ export interface GuardReport {
   readonly peers: number;
   /** how often it has paused writes since its server started */
   readonly pauses: number;
+  /** how many full syncs it has aborted near the memory limit; absent: it does not watch the memory */
+  readonly aborts?: number;
   /** absent: the guard of an earlier release, which never steps down */
   readonly standing?: (typeof GUARD_STANDINGS)[number];
 }
 
-/** Reads `… guard=armed peers=2/2 pauses=0 standing=good`. Returns undefined if no guard has reported. */
+/** Reads `… guard=armed peers=2/2 pauses=0 aborts=0 standing=good`. Returns undefined if no guard has reported. */
 export function parseGuardReport(title: string): GuardReport | undefined {
   const [, word, connected, peers, pauses] = / guard=([a-z-]+) peers=(\d{1,3})\/(\d{1,3}) pauses=(\d{1,9})\b/.exec(title) ?? [];
   const state = GUARD_STATES.find((known) => known === word);
   if (state === undefined) return undefined;
   const standing = GUARD_STANDINGS.find((known) => title.endsWith(` standing=${known}`));
-  const report = { state, connected: Number(connected), peers: Number(peers), pauses: Number(pauses) };
+  const [, aborts] = / pauses=\d+ aborts=(\d{1,9})\b/.exec(title) ?? [];
+  const report = {
+    state,
+    connected: Number(connected),
+    peers: Number(peers),
+    pauses: Number(pauses),
+    ...(aborts !== undefined && { aborts: Number(aborts) }),
+  };
   return standing === undefined ? report : { ...report, standing };
 }

@@ -99,6 +99,8 @@ export const MARK = {
   carried: `${PREFIX}carried`,
   /** On the master Service: when each claim last ran beside a master (JSON, model/joined-claims.ts). */
   joined: `${PREFIX}joined-claims`,
+  /** On the master Service: the settings for full syncs that redis-ha has changed (JSON Tuning, model/copies.ts). */
+  tuning: `${PREFIX}tuning`,
   /** On the master Service: the restore that runs, or the last one (JSON Restoration, model/restore.ts). */
   restoration: `${PREFIX}restoration`,
   /**

@@ -3,7 +3,7 @@
 import type { UserChange } from "./acl-users.ts";
 import type { Order } from "./archive.ts";
 import type { Difference } from "./comparison.ts";
-import type { BreakCopyAction, TuneCopiesAction } from "./copy-actions.ts";
+import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./copy-actions.ts";
 import type { Address, MemberFact, Monitored, OutsiderFact, PodFact, RedisUp } from "./facts.ts";
 import type { JoinedClaims } from "./joined-claims.ts";
 import type { Memory } from "./memory.ts";
@@ -382,6 +382,7 @@ export type Action =
   | PauseAction
   | CopyAction
   | TuneCopiesAction
+  | RecordTuningAction
   | BreakCopyAction
   | AdoptAction
   | ReleaseAction

@@ -256,6 +256,10 @@ our_lines() {
   # Otherwise a replica answers nothing, not even a probe, while it frees its old data for a full copy.
   setting replica-lazy-flush
   [ -n "$value" ] || echo "replica-lazy-flush yes"
+  # A replica of Redis 8 would keep up to 256 MiB of the writes during its full sync, whatever its memory limit. The rest
+  # now waits on the master, whose memory the handlers watch.
+  setting replica-full-sync-buffer-limit
+  [ -n "$value" ] || [ "$major" -lt 8 ] || [ "$is_valkey" = yes ] || echo "replica-full-sync-buffer-limit 4mb"
   copy_lines
   [ "${aof_ends:-no}" = no ] || echo "appendonly yes"
   line "syslog-ident $(quote "$report")"

@@ -59,6 +59,7 @@ for word in "$@"; do
 done
 
 version=$("$server" --version)
+case $version in Redis*) is_valkey=no ;; *) is_valkey=yes ;; esac
 version=${version#*v=}
 major=${version%%.*}
 minor=${version#*.}

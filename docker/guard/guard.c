@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "memory.h"
 #include "peer-news.h"
 #include "server.h"
 #include "standing.h"
@@ -319,6 +320,8 @@ int run_guard(const char *server_pid, char *pod_ip, char *guard_port) {
     while (pread(stat_file, path, 1, 0) > 0) sleep(1);
     return 1;
   }
+  const char *cgroup = getenv("REDIS_HA_CGROUP");
+  watch_memory_of(server_pid, cgroup == NULL ? "/sys/fs/cgroup" : cgroup);
   prctl(PR_SET_CHILD_SUBREAPER, 1);
   for (int armed = 0;; tick++) {
     collect_children();
@@ -332,6 +335,6 @@ int run_guard(const char *server_pid, char *pod_ip, char *guard_port) {
       report_states(own_state);
       refresh_peers(own_state, armed);
     }
-    usleep(TICK_MS * 1000);
+    sleep_watching_memory(TICK_MS);
   }
 }

@@ -8,6 +8,7 @@
 #include "client.h"
 #include "clock.h"
 #include "direct.h"
+#include "memory.h"
 
 enum { ASKS_ROLE = 'r', ASKS_PAUSE = 'p', ASKS_TITLE = 't', ASKS_STANDING = 's' };
 
@@ -157,7 +158,9 @@ void talk_to_server(bool is_urgent, bool can_arm, replication_reader *read_repli
 }
 
 void show_state(const char *state, int connected, int peers) {
-  snprintf(title.state, sizeof title.state, "%s peers=%d/%d pauses=%d", state, connected, peers, hold.count);
+  char aborts[24] = "";
+  if (aborted_syncs() >= 0) sprintf(aborts, " aborts=%d", aborted_syncs());
+  snprintf(title.state, sizeof title.state, "%s peers=%d/%d pauses=%d%s", state, connected, peers, hold.count, aborts);
 }
 
 void show_standing(const char *standing) { title.standing = standing; }

@@ -13,7 +13,7 @@ import { dismissWorkers } from "./dismiss-workers.ts";
 import { evict, recordMoves } from "./evict.ts";
 import { fence } from "./fence.ts";
 import { handover } from "./handover.ts";
-import { claim, markPod, markService, recordClaims, restoreRecord } from "./marks.ts";
+import { claim, markPod, markService, recordClaims, recordTuning, restoreRecord } from "./marks.ts";
 import { pause, unpause } from "./pause.ts";
 import { promote } from "./promote.ts";
 import { attach, configureRedis, demoteUnused, resume } from "./redis.ts";
@@ -91,6 +91,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   evict: { run: evict, phase: "background", changesRoles: false, retry: "next-round" },
   "record-moves": { run: recordMoves, phase: "background", changesRoles: false, retry: "next-round" },
   "record-claims": { run: recordClaims, phase: "background", changesRoles: false, retry: "next-round" },
+  "record-tuning": { run: recordTuning, phase: "background", changesRoles: false, retry: "next-round" },
   "give-slot": { run: giveSlot, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-pod": { run: markPod, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-service": { run: markService, phase: "background", changesRoles: false, retry: "next-round" },

@@ -24,14 +24,18 @@ export async function breakCopy(context: ActContext, { server, ips, message }: B
   if (link === undefined) return refused(`redis-ha is not connected to ${server.name}`);
   if (!context.leading()) return refused(NOT_LEADING);
   const [list] = await link.all([["CLIENT", "LIST", "TYPE", "replica"]]);
-  const ids = (typeof list === "string" ? list.split("\n", MAX_CONNECTIONS) : []).flatMap((line) => {
+  // `redis-cli --rdb` asks with SYNC. It may run in one of these pods, and is never ours.
+  const connections = (typeof list === "string" ? list.split("\n", MAX_CONNECTIONS) : []).flatMap((line) => {
     const [, id, ip = ""] = /^id=(\d{1,20}) addr=\[?(?:::ffff:)?([^\]\s]{1,64})\]?:\d+ /.exec(line) ?? [];
-    return id !== undefined && ips.includes(ip) ? [id] : [];
+    return id === undefined || line.includes(" cmd=sync ") ? [] : [{ id, ip }];
   });
-  // Behind a proxy, connections show another address. Replicas that have the data then resume from the backlog.
-  const kills = ids.length > 0 ? ids.map((id) => ["CLIENT", "KILL", "ID", id]) : [["CLIENT", "KILL", "TYPE", "replica"]];
+  const direct = connections.filter(({ ip }) => ips.includes(ip));
+  // Behind a sidecar, all connections come from the server's own pod. Replicas that have the data get a partial resync.
+  const proxied = connections.filter(({ ip }) => ip === server.address.ip || /^(127\.|::\d$)/.test(ip));
+  const kills = (direct.length > 0 ? direct : proxied).map(({ id }) => ["CLIENT", "KILL", "ID", id]);
+  if (kills.length === 0) return refused(`the full sync from ${server.name} has ended already`);
   const error = (await link.all(kills)).find((reply) => reply instanceof Error);
-  if (error !== undefined) return failed(`the copy from ${server.name} could not be broken off: ${messageOf(error)}`);
+  if (error !== undefined) return failed(`the full sync from ${server.name} could not be aborted: ${messageOf(error)}`);
   context.say(REASON.CopyBrokenOff, message);
   return DONE;
 }

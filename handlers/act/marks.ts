@@ -5,6 +5,7 @@
 
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
+import type { RecordTuningAction } from "../../model/copy-actions.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { joinedClaimsText } from "../../model/joined-claims.ts";
 import { GIVEN_UP, IN_SYNC_GATE, LABEL, MARK, MAY_END, REQUEST } from "../../model/names.ts";
@@ -124,6 +125,9 @@ export function recordOfAddress(ip: string, epoch: number, since: string): Maste
 
 export const recordClaims = (context: ActContext, { joined }: RecordClaimsAction): Promise<ActResult> =>
   annotateUnchanged(context, MARK.joined, joinedClaimsText(joined));
+
+export const recordTuning = (context: ActContext, { tuning }: RecordTuningAction): Promise<ActResult> =>
+  annotateUnchanged(context, MARK.tuning, JSON.stringify(tuning));
 
 const writeRecord = (context: ActContext, record: MasterRecord): Promise<ActResult> =>
   annotateUnchanged(context, MARK.master, JSON.stringify(record));

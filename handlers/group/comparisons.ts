@@ -56,7 +56,8 @@ export class Comparisons {
     if (!isRelease && facts.secretUsers?.state === "outdated") return undefined;
     const starts = await this.#readStarts(pair, facts.settings.container);
     if (starts === undefined) return undefined;
-    const [old, next] = await Promise.all([readProfile(source, from.redis), readProfile(target, to.redis)]);
+    const tuning = facts.masterService?.tuning ?? [];
+    const [old, next] = await Promise.all([readProfile(source, from.redis, tuning), readProfile(target, to.redis, tuning)]);
     if (old === undefined || next === undefined) return undefined;
     const attempts = attemptsAt(target, to.redis.runId);
     const result = compareServers({

@@ -1,6 +1,6 @@
 /** Reads what a full copy costs a server. */
-import type { CopyLoad } from "../../model/copies.ts";
-import { BACKLOG, BUFFER, type Settings } from "../../model/copy-tuning.ts";
+import type { CopyLoad, Settings } from "../../model/copies.ts";
+import { BACKLOG, BUFFER } from "../../model/copy-tuning.ts";
 
 /** Matches the names of the statistics in INFO that `copyLoadOf` reads. */
 export const OF_COPY_LOAD = /current_cow_size|mem_(replication_b|total_repl|clients_slaves)|total_(net_input_b|system_memory:)/;
@@ -9,13 +9,20 @@ export const OF_COPY_LOAD = /current_cow_size|mem_(replication_b|total_repl|clie
 export function copyLoadOf(info: ReadonlyMap<string, string>, number: (text: string | undefined) => number): CopyLoad {
   const of = (name: string): number => number(info.get(name));
   const backlogBytes = of("mem_replication_backlog");
+  // gVisor reports all pages as duplicated. A true report of that size can be ignored too, because it cannot grow.
+  const cowOf = (name: string): number => (of(name) < of("used_memory") ? of(name) : 0);
+  const lastFork = cowOf("rdb_last_cow_size") > 0 && {
+    cowBytes: cowOf("rdb_last_cow_size"),
+    ageS: of("server_time_usec") / 1e6 - of("rdb_last_save_time"),
+  };
   const fork = of("rdb_bgsave_in_progress") === 1 && {
     seconds: of("rdb_current_bgsave_time_sec"),
-    cowBytes: of("current_cow_size"),
+    cowBytes: cowOf("current_cow_size"),
     cowAgeS: of("current_cow_size_age"),
   };
   return {
     ...(fork && { fork }),
+    ...(lastFork && { lastFork }),
     changes: of("rdb_changes_since_last_save"),
     inputBytes: of("total_net_input_bytes"),
     backlogBytes,

@@ -1,6 +1,7 @@
 /** Reads the settings, users and modules of a running server, for the comparison before an adoption or a release. */
 import type { Module, ServerProfile } from "../../model/comparison.ts";
-import { beforeTuning, ownChangesOf } from "../../model/copy-tuning.ts";
+import type { Tuning } from "../../model/copies.ts";
+import { beforeTuning } from "../../model/copy-tuning.ts";
 import type { RedisUp } from "../../model/facts.ts";
 import { isSettingName } from "../../model/shared-settings.ts";
 import { copyOf } from "../../model/short.ts";
@@ -17,7 +18,7 @@ import { readList, usersIn } from "./users-reader.ts";
 const MAX = { modules: 32, arguments: 32, text: 256 } as const;
 
 /** Returns undefined if the server has not answered. Never rejects. */
-export async function readProfile(link: Link, redis: RedisUp): Promise<Omit<ServerProfile, "start"> | undefined> {
+export async function readProfile(link: Link, redis: RedisUp, tuning: Tuning): Promise<Omit<ServerProfile, "start"> | undefined> {
   const [list, replies] = await Promise.all([
     readList(link),
     link.all([allSettings(redis.version), ["MODULE", "LIST"], ["INFO", "server"], COMMAND_COUNTS]),
@@ -27,9 +28,9 @@ export async function readProfile(link: Link, redis: RedisUp): Promise<Omit<Serv
   const [settings, modules, server, counts] = replies;
   const { version, saves, report } = redis;
   return parseAndChargeCpu(link.options.cpu, () => {
-    const all = Array.isArray(settings) ? new Map(settingsIn(settings)) : undefined;
-    const tuned = Object.fromEntries(all ?? []);
-    for (const [name, value] of Object.entries(beforeTuning(tuned))) all?.set(name, value);
+    const present = Array.isArray(settings) ? Object.fromEntries(settingsIn(settings)) : undefined;
+    const all = present && new Map(Object.entries(beforeTuning({ ...redis, settings: present }, tuning)));
+    const ownSets = tuning.filter(({ runId }) => runId === redis.runId).reduce((sum, { sets }) => sum + sets, 0);
     // The file of an injected server is redis-ha's own. Its boot report says whether the user has given one.
     const configFile = (report === undefined && infoFields(server).get("config_file")) || undefined;
     return {
@@ -39,7 +40,7 @@ export async function readProfile(link: Link, redis: RedisUp): Promise<Omit<Serv
       users: typeof users === "string" ? undefined : users,
       unknownKinds: Array.isArray(list) ? unknownKinds(list) : [],
       modules: Array.isArray(modules) ? modules.slice(0, MAX.modules).flatMap(moduleOf) : undefined,
-      changed: runTimeChanges(counts, ownChangesOf(tuned)),
+      changed: runTimeChanges(counts, ownSets),
       hasConfigFile: configFile !== undefined || report?.hasConfigFile === true,
       configFile: configFile && printable(configFile),
       named: report?.named,

@@ -1,6 +1,6 @@
 /** Copies to the replicas the settings that were changed on the master with CONFIG SET. */
 import { crowdsOutData } from "../../model/backlog.ts";
-import { BACKLOG, holdsCopies, isStockBacklog, toAllowCopies } from "../../model/copy-tuning.ts";
+import { BACKLOG, isStockBacklog, isTuned, toPutBack } from "../../model/copy-tuning.ts";
 import type { RedisUp } from "../../model/facts.ts";
 import { HIDDEN_SETTINGS, isSecretSetting } from "../../model/hidden-settings.ts";
 import { redisUp, sameAddress } from "../../model/members.ts";
@@ -8,6 +8,7 @@ import type { Action, Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
 import { NOTHING, type Policy } from "./policy.ts";
+import { tuningOf } from "./record-tuning.ts";
 
 /**
  * The maximum number of replicas that one round updates, and of settings per replica. Later rounds copy the rest. The
@@ -15,14 +16,18 @@ import { NOTHING, type Policy } from "./policy.ts";
  */
 const MAX = { replicas: 16, settings: 32 } as const;
 
-export const copySettings: Policy = ({ facts, found }) => {
+export const copySettings: Policy = ({ facts, found, memory }) => {
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
   const from = found.member;
   const replicas = redisUp(facts)
     .filter(({ redis }) => redis.linkUp && !redis.loading && sameAddress(redis.master, found.address))
     .filter(({ redis }) => startedAlike(redis, found.redis));
+  const tuning = tuningOf({ facts, memory });
+  // The master's pause after an aborted full sync is no setting of the group.
+  const wanted = { ...found.redis.settings, ...toPutBack(found.redis, tuning) };
+  const isBacklogTuned = isTuned(BACKLOG, found.redis, tuning);
   const actions = replicas.flatMap(({ member, redis }): Action[] => {
-    const changed = differences(withoutHold(found.redis.settings), redis.settings)
+    const changed = differences(wanted, redis.settings, isBacklogTuned)
       .filter(([name]) => !hasOtherDefault(name, redis, found.redis))
       .slice(0, MAX.settings);
     return changed.length === 0 ? [] : [{ kind: "copy-settings", from, member, settings: Object.fromEntries(changed) }];
@@ -56,13 +61,9 @@ const hasOtherDefault = (name: string, one: RedisUp, other: RedisUp): boolean =>
 
 type Settings = RedisUp["settings"];
 
-/** The master's hold of full copies is no setting of the group. */
-const withoutHold = (settings: Settings = {}): NonNullable<Settings> =>
-  holdsCopies(settings) ? { ...settings, ...toAllowCopies(settings) } : settings;
-
-function differences(wanted: Settings = {}, present: Settings = {}): [string, string][] {
+function differences(wanted: Settings = {}, present: Settings = {}, isBacklogTuned = false): [string, string][] {
   const hasRoom = !crowdsOutData(present["repl-backlog-size"], wanted.maxmemory);
-  const keepsOwn = (name: string, value: string): boolean => hasRoom && hasStockBacklog(name, value);
+  const keepsOwn = (name: string, value: string): boolean => hasRoom && !isBacklogTuned && hasStockBacklog(name, value);
   return Object.entries(wanted).filter(
     ([name, value]) => differs(value, present[name]) && !isSecretSetting(name) && !keepsOwn(name, value),
   );

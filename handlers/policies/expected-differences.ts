@@ -4,7 +4,7 @@
  * and test/boot/what-changes.test.ts compares both with real servers. Pure.
  */
 import { crowdsOutData } from "../../model/backlog.ts";
-import { isOwnBacklog } from "../../model/copy-tuning.ts";
+import { MIB } from "../../model/pod-remarks.ts";
 
 /** redis-ha sets these, or they follow its annotations. The `cluster-` settings have no effect without Redis Cluster. */
 const OWN = new RegExp(
@@ -35,13 +35,13 @@ const isSwitchedOn = ({ plain, group }: Values): boolean => plain === "no" && gr
 const GROUP_DEFAULTS: ReadonlyMap<string, (values: Values) => boolean> = new Map([
   ["repl-diskless-sync-delay", ({ plain, group }: Values) => plain === "5" && (group === "1" || group === "4")],
   ["repl-diskless-sync", ({ plain, plainVersion }: Values) => plain === "no" && isRedis6(plainVersion)],
+  ["replica-full-sync-buffer-limit", ({ plain, group }: Values) => plain === "0" && group === String(4 * MIB)],
   ["replica-lazy-flush", isSwitchedOn],
   ["slave-lazy-flush", isSwitchedOn],
   // A group gets a larger backlog, unless the plain server has a larger one still, or little memory.
   [
     "repl-backlog-size",
-    ({ plain, group, maxmemory }: Values) =>
-      isOwnBacklog(group) || isOwnBacklog(plain) || (Number(group) > Number(plain) && !crowdsOutData(group, maxmemory)),
+    ({ plain, group, maxmemory }: Values) => Number(group) > Number(plain) && !crowdsOutData(group, maxmemory),
   ],
 ]);
 

@@ -32,7 +32,7 @@ export const lastPod: Policy = ({ facts, found, memory }): Step => {
   const successor = isLeaving ? heir(facts) : undefined;
   if (successor === undefined) return { actions: mark(false) };
   const marks = mark(hasAllData(successor, found, memory.offsets));
-  // The policy `fullCopies` reports a copy that it holds back.
+  // The policy `fullCopies` reports a full sync that it has aborted.
   const obstacle = memory.sourceHistory?.postponed === undefined ? obstacleOf(facts, successor, found) : undefined;
   if (obstacle !== undefined) return { actions: marks, notices: [stalled(facts, successor, found, obstacle)] };
   // A server that loads its own files refuses REPLICAOF.

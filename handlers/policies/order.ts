@@ -18,6 +18,7 @@ import { failedCopies } from "./failed-copies.ts";
 import { failover } from "./failover.ts";
 import { fence } from "./fence.ts";
 import { giveUp } from "./give-up.ts";
+import { guardAborts } from "./guard-aborts.ts";
 import { guardPauses } from "./guard-pauses.ts";
 import { handover } from "./handover.ts";
 import { invalidReplies } from "./invalid-replies.ts";
@@ -199,9 +200,10 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   {
     policy: fullCopies,
-    does: "sizes the master's buffers, and holds back a full copy that could get it killed",
+    does: "sizes the master's buffers, and aborts a full sync that is about to get it killed",
     everyRound: true,
   },
+  { policy: guardAborts, does: "reports the full syncs that a guard has aborted near the memory limit", everyRound: true },
   { policy: recording, does: "chooses the archiver that records the writes, and reports its faults", everyRound: true },
   { policy: giveUp, does: "marks a silent pod, so that clients leave it", everyRound: true },
   { policy: marks, does: "sets role label, readiness and deletion cost of the pods", everyRound: true },

@@ -11,6 +11,7 @@ import { parseRestoration } from "../../model/restore.ts";
 import { copyOf } from "../../model/short.ts";
 import { asMoveRecord } from "../../model/survival.ts";
 import { isTime } from "../../model/timeline.ts";
+import { asTuning, MAX_TUNING_LENGTH } from "../../model/tuning-record.ts";
 import { selectorManager } from "./selector-manager.ts";
 
 /** Shown while a LoadBalancer has no address. */
@@ -42,6 +43,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
   const moves = asMoveRecord(parse(annotations[MARK.moves]?.slice(0, MAX_LENGTH.record)));
   const carried = asCarriedRecord(parse(annotations[MARK.carried]?.slice(0, MAX_CARRIED.characters)));
   const joined = asJoinedClaims(parse(annotations[MARK.joined]?.slice(0, MAX_JOINED_LENGTH)));
+  const tuning = asTuning(parse(annotations[MARK.tuning]?.slice(0, MAX_TUNING_LENGTH)));
   const selectorWriter = selectorManager(service);
   const passwordsVersion = annotations[MARK.passwords]?.slice(0, PASSWORDS_VERSION_LENGTH);
   return {
@@ -65,6 +67,7 @@ export function serviceFact(service: Service): ServiceFact | undefined {
     ...(carried === undefined ? {} : { carried }),
     ...(moves === undefined ? {} : { moves }),
     ...(joined === undefined ? {} : { joined }),
+    ...(tuning.length === 0 ? {} : { tuning }),
     ...(restoration === undefined ? {} : { restoration }),
   };
 }

@@ -62,6 +62,10 @@ export const ON_SERVERS = {
     const set = onServer(server, `config set client-output-buffer-limit "replica ${Math.floor(bytes / MIB)}mb 0 0"`);
     return say`raise the limit, also in your manifest: ${set}`;
   }),
+  lowerMaxmemory: change((server: AdvisedServer, bytes: number) => {
+    const set = onServer(server, `config set maxmemory ${Math.max(1, Math.floor(bytes / MIB))}mb`);
+    return say`To lower maxmemory now, run: ${set}`;
+  }),
   askMaster: look(({ namespace, cluster }: GroupId, words: string) =>
     command(shell`redis-ha cli ${namespace}/${cluster} --`, words),
   ),

@@ -25,6 +25,8 @@ export interface Kind {
   readonly withDefaults?: boolean;
   /** a command that runs the start command of each container */
   readonly through?: readonly string[];
+  /** the folder that the guards take for their cgroup */
+  readonly cgroup?: string;
 }
 
 export interface Group {
@@ -40,7 +42,7 @@ export interface Group {
 
 export async function startGroup(
   { expect, onTestFinished }: TestContext,
-  { version, shell, tls, separate, quorum = 2, withDefaults = false, through = [] }: Kind,
+  { version, shell, tls, separate, quorum = 2, withDefaults = false, through = [], cgroup }: Kind,
 ): Promise<Group> {
   const sandbox = await Sandbox.make(await (version === "redis 6.2" ? redis6Binary() : serverBinary(version)), shell);
   onTestFinished(() => sandbox.close());
@@ -57,6 +59,7 @@ export async function startGroup(
   const env = {
     [ENV.guardPort]: String(GUARD_PORT),
     ...(withDefaults ? {} : { [ENV.minReplicasToWrite]: "1" }),
+    ...(cgroup === undefined ? {} : { REDIS_HA_CGROUP: cgroup }),
     [ENV.downAfterMs]: "600000",
     ...(separate ? { [ENV.systemPassword]: SYSTEM_PASSWORD } : {}),
   };

@@ -42,6 +42,8 @@ export function render(action: Action): string {
       return `copy from ${nameAt(action.from.ip)}${action.promoteSource === true ? " promoted" : ""} to ${nameAt(action.to.ip)}`;
     case "tune-copies":
       return `tune ${action.server.name} ${pairs(action.settings)}`;
+    case "record-tuning":
+      return "record-tuning";
     case "break-copy":
       return `break copy from ${action.server.name} to ${action.ips.map(nameAt).join(" ")}`;
     case "adopt":

@@ -1,30 +1,37 @@
-/** Says what lets a postponed copy go on. Pure. */
-
+/** Says what gives a full sync its room. Pure. */
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { serverOf } from "../../../model/advice/servers.ts";
-import type { ServerMemory, SourceHistory } from "../../../model/copies.ts";
-import { BUFFER, bufferLimitOf } from "../../../model/copy-tuning.ts";
+import type { ServerMemory } from "../../../model/copies.ts";
+import { lowestLimitOf } from "../../../model/copy-tuning.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
 import { LEAST_STEP, largestBuffer } from "./buffers.ts";
-import { sufficientLimit } from "./room.ts";
 import type { Source } from "./source.ts";
 
 export type NamedPod = ServerMemory & { readonly name: string };
 
-const STOP_WRITERS = "stop the writers until the copy has ended; it begins by itself";
+const STOP_WRITERS = "stop the writers until the full sync has ended; it begins by itself";
 
-/** The command that raises a pod's limit in place. A change of the workload would need the very copy that has no room. */
-export function resizeCommand(namespace: string, { name, resize }: NamedPod, bytes: number): string | undefined {
-  return resize && ADVICE.resizePod(namespace, name, resize, bytes).text;
-}
+/** The command that raises a pod's limit in place. A change of the workload would need the very sync that has no room. */
+export const resizeCommand = (namespace: string, { name, resize }: NamedPod, bytes: number): string | undefined =>
+  resize && ADVICE.resizePod(namespace, name, resize, bytes).text;
 
-/** @param successor the pod that will be the master after this copy, and will need the same room for the next ones */
-export function toMakeRoom(namespace: string, source: Source, history: SourceHistory, successor?: NamedPod): string {
-  const bytes = sufficientLimit(source, history);
-  const limit = `${bytes / MIB}Mi`;
-  const own = resizeCommand(namespace, { ...source.pod, name: source.server.name }, bytes);
-  const inManifest = `When all pods have the data, set resources.limits.memory to ${limit} in your manifest`;
+/** Whether a lower maxmemory costs the server only keys that it may evict, and no write. */
+const evicts = ({ usage: { maxmemory, policy, expiringKeys }, redis }: Source): boolean =>
+  maxmemory > 0 && (policy.startsWith("allkeys-") || (policy.startsWith("volatile-") && expiringKeys >= 0.9 * redis.keys));
+
+/** @param successor the pod that will be the master after this sync, and will need the same room for the next ones */
+export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedPod): string {
+  const { server, pod, usage } = source;
+  // Room for the data twice, and for the writes during the sync.
+  const bytes = Math.ceil(Math.max(2.5 * usage.bytes, 1.5 * (pod.memoryLimit ?? 0)) / (64 * MIB)) * 64 * MIB;
+  const inManifest = `When all pods have the data, set resources.limits.memory to ${bytes / MIB}Mi in your manifest`;
+  if (evicts(source) && pod.memoryLimit !== undefined) {
+    const maxmemory = Math.min(0.4 * pod.memoryLimit, 0.75 * usage.dataBytes);
+    return `let the cache evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(serverOf(facts, server.name), maxmemory).text}`;
+  }
+  const { namespace } = facts.group;
+  const own = resizeCommand(namespace, { ...pod, name: server.name }, bytes);
   if (own === undefined) return `${STOP_WRITERS}. ${inManifest}`;
   const next = successor !== undefined && (successor.memoryLimit ?? bytes) < bytes && resizeCommand(namespace, successor, bytes);
   return (
@@ -33,14 +40,9 @@ export function toMakeRoom(namespace: string, source: Source, history: SourceHis
   );
 }
 
-/** Returns undefined if the limit is redis-ha's, or if the memory allows no larger one. */
+/** Returns undefined if the memory allows no larger limit. */
 export function toRaiseBuffer(facts: GroupFacts, source: Source): string | undefined {
-  const { server, pod, redis } = source;
-  const present = bufferLimitOf(redis.settings?.[BUFFER]);
-  if (present === undefined) return undefined;
-  const lowest = present.soft || present.hard;
-  const bytes = pod.memoryLimit === undefined ? Math.max(largestBuffer(source), 2 * lowest) : largestBuffer(source);
-  const isRaisedByItself = present.setBy !== "user" && pod.memoryLimit !== undefined;
-  if (isRaisedByItself || bytes < lowest * LEAST_STEP) return undefined;
-  return ADVICE.setReplicaBuffer(serverOf(facts, server.name), bytes).text;
+  const present = lowestLimitOf(source.redis.settings);
+  const bytes = Math.max(largestBuffer(source), source.pod.memoryLimit === undefined ? 2 * present : 0);
+  return bytes < present * LEAST_STEP ? undefined : ADVICE.setReplicaBuffer(serverOf(facts, source.server.name), bytes).text;
 }

@@ -7,12 +7,15 @@ import type { Action } from "../../../model/plan.ts";
 import { MIB, mebibytes } from "../../../model/pod-remarks.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { NO_MASTER } from "../../../model/restore.ts";
-import { adopter } from "../copy-pair.ts";
+import { COPIES } from "../../../model/timing.ts";
+import { adopter, comparedOutsider } from "../copy-pair.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
+import { recorded, tuningOf } from "../record-tuning.ts";
 import { resizeCommand } from "./advice.ts";
 import { resizeBacklog } from "./buffers.ts";
-import { memberSource, outsiderSource, type Source } from "./source.ts";
-import { supervise } from "./supervise.ts";
+import { freeBytes, mayFill } from "./room.ts";
+import { memberSource, observe, type Source, sourceOf } from "./source.ts";
+import { isPaused, lackOfRoom, postpone, supervise } from "./supervise.ts";
 
 /** The pods of the group that replicate from the plain Redis, or try to. */
 export const followersOf = (facts: GroupFacts, { address }: OutsiderFact): RedisMember[] =>
@@ -25,26 +28,42 @@ export const detach = (servers: readonly RedisMember[]): Action[] =>
     .map(({ member }) => ({ kind: "replicate", member, from: NO_MASTER, disconnect: false }));
 
 /** @param next the adoption's step if the copy may begin or go on */
-export function withinMemory({ facts, memory }: Context, outsider: OutsiderFact, plain: RedisUp, next: () => Step): Step {
-  const source = outsiderSource(outsider, plain);
+export function withinMemory(context: Context, outsider: OutsiderFact, plain: RedisUp, next: () => Step): Step {
+  const { facts, memory } = context;
+  const tuning = tuningOf(context);
+  const source = sourceOf(comparedOutsider(outsider, plain), outsider, tuning);
   if (source === undefined) return next();
   const followers = followersOf(facts, outsider);
   const successor = followers[0] ?? adopter(facts);
   const isWanted = successor !== undefined && !hasCopy(successor.redis, outsider.address);
-  const request = { facts, source, isWanted, successor: successor?.member.pod };
-  const { verdict, actions, history, isGivenUp } = supervise(request, memory.sourceHistory);
-  const target = successor && !successor.redis.loading ? memberSource(successor) : undefined;
+  const observed = observe(source, memory.sourceHistory, facts.at);
+  const { fork } = source.load;
+  const isAtRisk = fork !== undefined && mayFill(COPIES.reactS, source, observed, fork);
+  const request = { facts, source, isWanted, successor: successor?.member.pod, isAtRisk };
+  const supervised = supervise(request, observed);
+  const isWaiting = isPaused(request, supervised.history);
+  const syncS = Math.min(COPIES.firstReportS, Math.max(1, source.usage.dataBytes / COPIES.slowBytesPerS));
+  const mustBegin = isWanted && !isWaiting && !followers.some(({ redis }) => redis.syncing);
+  const lacksRoom = mustBegin && mayFill(syncS, source, observed);
+  const history = lacksRoom ? postpone(request, observed, lackOfRoom(request, observed), 0) : supervised.history;
+  const target = successor && !successor.redis.loading ? memberSource(successor, tuning) : undefined;
   const backlogs = [source, ...(target === undefined ? [] : [target])].flatMap((one) => resizeBacklog(one, source, history));
-  // A copy whose fork has ended needs no room for another.
-  const isPastFork = !isGivenUp && source.load.fork === undefined && followers.some(({ redis }) => redis.syncing);
-  const why = isPastFork || !isWanted ? undefined : (history.postponed?.message ?? tooSmall(facts, source, successor));
+  const tuned = recorded(context, tuning, [...backlogs, ...supervised.actions]);
   const step = ((): Step => {
-    if (why !== undefined) return blocked(facts, `${outsider.pod} keeps serving, because ${why}`, followers);
-    if (verdict === "measuring" && followers.length === 0)
+    const why = isWaiting || lacksRoom ? history.postponed?.message : mustBegin && tooSmall(facts, source, successor);
+    if (why) return blocked(facts, `${outsider.pod} keeps serving, because ${why}`, followers);
+    if (followers.length === 0 && isWanted && history.rates.length < COPIES.samples.least && freeBytes(source) < source.usage.bytes)
       return waiting(REASON.Adopting, `redis-ha measures the writes of ${outsider.pod}, to see whether a copy has room`);
+    // The comparison of the two servers would take a change that the Service does not show yet for the user's.
+    if (memory.unrecordedTuning !== undefined && tuned.memory?.unrecordedTuning !== undefined)
+      return waiting(REASON.Adopting, "redis-ha records the sizes of the buffers on the master Service");
     return next();
   })();
-  return { ...step, actions: [...backlogs, ...actions, ...step.actions], memory: { ...step.memory, sourceHistory: history } };
+  return {
+    ...step,
+    actions: [...tuned.actions, ...step.actions],
+    memory: { ...step.memory, ...tuned.memory, sourceHistory: history },
+  };
 }
 
 function blocked(facts: GroupFacts, message: string, followers: readonly RedisMember[]): Step {

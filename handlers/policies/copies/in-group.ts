@@ -1,49 +1,69 @@
 /**
- * Keeps the full copies of a group within its master's memory. Replicas ask for a copy by themselves, and Sentinel and
- * their boot scripts would reconnect them. So it is the master that holds the copies back.
+ * Keeps the full syncs of a group within its master's memory. Every sync may begin. After an abort the replica asks again
+ * at once, and Sentinel would undo a REPLICAOF. So it is the master that waits before its next fork.
  */
-import type { CopyServer } from "../../../model/copy-actions.ts";
-import { holdsCopies, type Settings, toAllowCopies, toHoldCopies } from "../../../model/copy-tuning.ts";
+import { beforeTuning, DELAY, DISKLESS, isInEffect, isOfPause, toPutBack } from "../../../model/copy-tuning.ts";
 import { hasCopy } from "../../../model/data-state.ts";
-import { ownRedis, redisMembers, redisUp } from "../../../model/members.ts";
+import { ownRedis, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { isEnding } from "../../../model/stopping.ts";
 import { comparedMember, heir } from "../copy-pair.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
-import { resizeBacklog } from "./buffers.ts";
-import { memberSource } from "./source.ts";
-import { supervise } from "./supervise.ts";
+import { recorded, tuningOf } from "../record-tuning.ts";
+import { resizeBacklog, tune } from "./buffers.ts";
+import { memberSource, observe, ownServers, type Source } from "./source.ts";
+import { isPaused, supervise } from "./supervise.ts";
 
-const change = ({ name, uid, address }: CopyServer, settings: Settings): Action[] =>
-  Object.keys(settings).length === 0 ? [] : [{ kind: "tune-copies", server: { name, uid, address }, settings }];
+/** Redis counts the delay itself, so the pause also ends without the handlers. It applies only to a diskless sync. */
+function toPause(source: Source, pauseS: number): Action[] {
+  const { redis, tuning } = source;
+  const delayS = Math.max(pauseS, Number(beforeTuning(redis, tuning)[DELAY]));
+  const wanted = Object.entries({ [DELAY]: String(delayS), [DISKLESS]: "yes" });
+  const changed = wanted.filter(([name, value]) => (redis.settings?.[name] ?? value) !== value);
+  return changed.length === 0 ? [] : [tune(source, Object.fromEntries(changed))];
+}
 
-export const fullCopies: Policy = ({ facts, found, memory }): Step => {
+export const fullCopies: Policy = (context): Step => {
+  const { facts, found, memory } = context;
+  if (!facts.leading && memory.unrecordedTuning !== undefined) return { actions: [], memory: { unrecordedTuning: undefined } };
   if (found.kind !== "confirmed") return NOTHING;
-  const source = facts.leading ? memberSource(found) : undefined;
+  const servers = redisUp(facts);
+  const tuning = tuningOf(context).filter((change) => {
+    const redis = isOfPause(change) ? servers.find((one) => one.redis.runId === change.runId)?.redis : undefined;
+    return redis?.settings === undefined || isInEffect(change, redis);
+  });
+  const source = facts.leading ? memberSource(found, tuning) : undefined;
   if (source === undefined) return { actions: [], memory: { sourceHistory: undefined, adoptionSource: undefined } };
   const lacking = redisMembers(facts).filter(
     (one) => one !== found.member && !one.pod.terminating && !one.pod.orphan && !hasCopy(ownRedis(one), found.address),
   );
   const plain = facts.leaving === undefined ? undefined : heir(facts)?.redis;
   const plainLacksCopy = plain?.state === "up" && !hasCopy(plain, found.address);
-  const isAsked = plainLacksCopy || found.redis.replicas.some(({ online }) => !online);
-  // The data of a master that is being deleted survives only by a copy, whatever the risk.
-  const isWanted = (lacking.length > 0 || isAsked) && !found.member.pod.terminating;
-  const { verdict, actions, history } = supervise({ facts, source, isWanted }, memory.sourceHistory);
-  const settings = found.redis.settings ?? {};
-  const hold = change(source.server, verdict === "allowed" ? toAllowCopies(settings) : toHoldCopies(settings));
-  const formerMasters = redisUp(facts)
-    .filter(({ member, redis }) => member !== found.member && holdsCopies(redis.settings))
-    .flatMap((one) => change(comparedMember(one), toAllowCopies(one.redis.settings ?? {})));
-  const waiting = lacking.filter((one) => ownRedis(one) !== undefined).map(({ pod }) => pod.name);
-  const why = verdict === "postponed" && (isAsked || waiting.length > 0) ? history.postponed?.message : undefined;
+  // The data of a master that ends survives only by a full sync, whatever the risk.
+  const request = { facts, source, isWanted: (lacking.length > 0 || plainLacksCopy) && !isEnding(found.member) };
+  const { actions, history } = supervise(request, observe(source, memory.sourceHistory, facts.at));
+  const postponed = isPaused(request, history) ? history.postponed : undefined;
+  // `redis-cli --rdb` and other people's replicas do not wait for our pause.
+  const isAskedByOthers = found.redis.replicas.some(
+    (listed) => !listed.online && !ownServers(facts).some(({ address }) => sameAddress(listed, address)),
+  );
+  const pauseS = isAskedByOthers ? undefined : postponed?.pauseS;
+  const putBack = servers.flatMap((one): Action[] => {
+    const isPausing = one.member === found.member && pauseS !== undefined;
+    const settings = isPausing ? {} : toPutBack(one.redis, tuning);
+    return Object.keys(settings).length === 0 ? [] : [{ kind: "tune-copies", server: comparedMember(one), settings }];
+  });
+  // The pause comes before the abort, because the replica asks again at once.
+  const pause = pauseS === undefined ? [] : toPause(source, pauseS);
+  const step = recorded(context, tuning, [...putBack, ...pause, ...actions, ...resizeBacklog(source, source, history)]);
+  const pods = lacking.filter((one) => ownRedis(one) !== undefined).map(({ pod }) => pod.name);
   return {
-    // The hold comes first, because a replica asks again as soon as its copy is broken off.
-    actions: [...hold, ...actions, ...resizeBacklog(source, source, history), ...formerMasters],
-    ...(why !== undefined && {
-      notices: [{ reason: REASON.CopyPostponed, message: `replicas wait for the data, because ${why}`, pods: waiting }],
+    actions: step.actions,
+    ...(postponed !== undefined && {
+      notices: [{ reason: REASON.CopyPostponed, message: `replicas wait for the data, because ${postponed.message}`, pods }],
       state: "degraded",
     }),
-    memory: { sourceHistory: history, adoptionSource: undefined },
+    memory: { ...step.memory, sourceHistory: history, adoptionSource: undefined },
   };
 };

@@ -1,53 +1,49 @@
-/** Estimates whether a server has the memory for a full copy (docs/design/copies.md). Pure. */
+/** Says whether a server has the memory for a full sync (docs/design/copies.md). Pure. */
 import type { SourceHistory } from "../../../model/copies.ts";
+import { DISKLESS } from "../../../model/copy-tuning.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
 import { COPIES } from "../../../model/timing.ts";
-import { peakRate, type Source } from "./source.ts";
+import { peakRate, type Source, syncBytes } from "./source.ts";
 
-/** Until a fork shows better, each change is taken to duplicate two pages: that of its value, and that of its key. */
-const COW_PER_CHANGE = 2 * 4096;
-/** A measured cost counts this many times, because the writes may change. */
-const SAFETY = 2;
-/** For the child process and its page tables, and for the other processes of the container. */
-const RESERVE = { bytes: 2 * MIB, share: 0.01 } as const;
+/** For the page tables. The container's other processes take about as much as the program file, which the RSS counts. */
+const RESERVED_SHARE = 0.01;
+/** A fork takes up to this much without any write. */
+const IDLE_FORK_BYTES = 2 * MIB;
 
 /** The memory that the server may still take. Infinity without a limit. */
-export function freeBytes({ pod: { memoryLimit }, usage }: Pick<Source, "pod" | "usage">): number {
-  return memoryLimit === undefined ? Number.POSITIVE_INFINITY : memoryLimit * (1 - RESERVE.share) - RESERVE.bytes - usage.bytes;
+export const freeBytes = ({ pod: { memoryLimit = Number.POSITIVE_INFINITY }, usage }: Pick<Source, "pod" | "usage">): number =>
+  memoryLimit * (1 - RESERVED_SHARE) - usage.bytes;
+
+/** Whether the sync has taken three quarters of its room, and has just grown by more than half of the rest. */
+export function isNearLimit(source: Source, { growthBytes }: SourceHistory): boolean {
+  const { redis, load } = source;
+  // The guard's measure is exact, but it knows only the fork of a diskless sync.
+  if (load.fork !== undefined && redis.guard?.aborts !== undefined && redis.settings?.[DISKLESS] === "yes") return false;
+  const taken = syncBytes(source);
+  const left = freeBytes(source) + load.bufferBytes - taken;
+  return taken > IDLE_FORK_BYTES && growthBytes > 0 && left < Math.min(taken / 3, 2 * growthBytes);
 }
 
-/** A fork duplicates each page only once. */
-const forkedBytes = ({ usage, load }: Source): number => Math.max(0, usage.bytes - load.bufferBytes);
+// Only an adoption uses the estimates below, because there the only copy of the data is at stake.
 
-/** Whether the server has room for all its data twice, so that no number of changes can fill it. */
-export const fitsTwice = (source: Source): boolean => freeBytes(source) >= forkedBytes(source);
+/** Until a fork shows better. One write to a full cache also evicts keys, and touches the table of expiry times. */
+const COW_PER_CHANGE = 64 * 1024;
+/** A measured cost counts this many times, because the writes may change. */
+const SAFETY = 2;
 
-/** What the server may take within `aheadS`, if its fork last reported `cowBytes` some `cowAgeS` ago. */
-function takenWithin(aheadS: number, source: Source, history: SourceHistory, { cowBytes = 0, cowAgeS = 0 } = {}): number {
+/** What the server's last save has duplicated, if that was lately, and the writes have not risen much since. */
+function lastCowBytes({ load: { lastFork, changes } }: Source, history: SourceHistory): number | undefined {
+  if (lastFork === undefined || lastFork.ageS > COPIES.lastForkS) return undefined;
+  const changesPerS = changes / Math.max(1, lastFork.ageS);
+  return peakRate(history).changes <= 4 * changesPerS ? lastFork.cowBytes : undefined;
+}
+
+/** Whether the next `aheadS` may fill the memory, if the fork last reported `cowBytes` some `cowAgeS` ago. */
+export function mayFill(aheadS: number, source: Source, history: SourceHistory, { cowBytes = 0, cowAgeS = 0 } = {}): boolean {
   const rate = peakRate(history);
-  const perChange = Math.min(COW_PER_CHANGE, SAFETY * (history.cowPerChange ?? COW_PER_CHANGE));
-  const duplicated = cowBytes + (rate.changes * perChange + rate.bytes) * (cowAgeS + aheadS);
-  const buffered = rate.bytes * aheadS;
-  return Math.min(duplicated, Math.max(cowBytes, forkedBytes(source))) + buffered;
-}
-
-/** The memory that a new copy needs until redis-ha can tell whether it will fit. */
-export function neededToBegin(source: Source, history: SourceHistory): number {
-  const copyS = Math.max(1, source.usage.dataBytes / COPIES.slowBytesPerS);
-  return takenWithin(Math.min(COPIES.firstReportS, copyS), source, history);
-}
-
-/** The memory that a running copy needs until a later round could break it off. After the fork only the buffer grows. */
-export function neededToGoOn(source: Source, history: SourceHistory): number {
-  const { fork } = source.load;
-  return fork === undefined ? peakRate(history).bytes * COPIES.reactS : takenWithin(COPIES.reactS, source, history, fork);
-}
-
-/** A memory limit with room for the data twice, for its growth, and for the writes during a slow copy. */
-export function sufficientLimit(source: Source, history: SourceHistory): number {
-  const { usage, pod } = source;
-  const buffered = (peakRate(history).bytes * usage.dataBytes) / COPIES.slowBytesPerS;
-  const bytes = Math.max(2.25 * usage.bytes + Math.min(buffered, usage.bytes), 1.5 * (pod.memoryLimit ?? 0));
-  const step = 64 * MIB;
-  return Math.ceil(bytes / step) * step;
+  const perChange = history.cowPerChange === undefined ? COW_PER_CHANGE : SAFETY * history.cowPerChange;
+  const estimated = cowBytes + (rate.changes * perChange + rate.bytes) * (cowAgeS + aheadS);
+  // A fork duplicates each page only once.
+  const duplicated = Math.min(estimated, source.usage.bytes, lastCowBytes(source, history) ?? estimated);
+  return rate.changes > 0 && duplicated + rate.bytes * aheadS > freeBytes(source);
 }

@@ -1,30 +1,40 @@
 /** The server that sends full copies, and what successive rounds show of its writes. Pure. */
 import type { Usage } from "../../../model/causes.ts";
-import type { CopyLoad, ServerMemory, SourceHistory, WriteRate } from "../../../model/copies.ts";
-import type { CopyServer } from "../../../model/copy-actions.ts";
-import { BUFFER, bufferLimitOf } from "../../../model/copy-tuning.ts";
-import type { OutsiderFact, RedisUp } from "../../../model/facts.ts";
-import type { RedisMember } from "../../../model/members.ts";
+import type { CopyLoad, ServerMemory, SourceHistory, Tuning, WriteRate } from "../../../model/copies.ts";
+import { lowestLimitOf } from "../../../model/copy-tuning.ts";
+import type { GroupFacts, OutsiderFact, RedisFact, RedisUp } from "../../../model/facts.ts";
+import { type RedisMember, redisMembers } from "../../../model/members.ts";
+import type { ComparedServer } from "../../../model/plan.ts";
 import { COPIES } from "../../../model/timing.ts";
-import { comparedMember, comparedOutsider } from "../copy-pair.ts";
+import { comparedMember } from "../copy-pair.ts";
 
 export interface Source {
-  readonly server: CopyServer;
+  readonly server: ComparedServer;
   readonly pod: ServerMemory;
   readonly redis: RedisUp;
   readonly usage: Usage;
   readonly load: CopyLoad;
+  readonly tuning: Tuning;
 }
 
 /** Returns undefined if the server does not report its memory. */
-function sourceOf({ redis, ...server }: CopyServer & { readonly redis: RedisUp }, pod: ServerMemory): Source | undefined {
+export function sourceOf(server: ComparedServer, pod: ServerMemory, tuning: Tuning): Source | undefined {
+  const { redis } = server;
   const { usage, copyLoad: load } = redis;
-  return usage && load && { server, pod, redis, usage, load };
+  return usage && load && { server, pod, redis, usage, load, tuning };
 }
 
-export const memberSource = (one: RedisMember): Source | undefined => sourceOf(comparedMember(one), one.member.pod);
-export const outsiderSource = (one: OutsiderFact, redis: RedisUp): Source | undefined =>
-  sourceOf(comparedOutsider(one, redis), one);
+export const memberSource = (one: RedisMember, tuning: Tuning): Source | undefined =>
+  sourceOf(comparedMember(one), one.member.pod, tuning);
+
+/** The servers of the group's workloads. Only their syncs are ours to abort. */
+export const ownServers = (facts: GroupFacts): (Pick<OutsiderFact, "address"> & { redis: RedisFact | undefined })[] => [
+  ...redisMembers(facts).map(({ pod, redis }) => ({ address: { ip: pod.ip ?? "", port: pod.port }, redis })),
+  ...facts.outsiders,
+];
+
+/** The memory that a running sync takes, as the server has measured it. */
+export const syncBytes = ({ load }: Source): number => (load.fork?.cowBytes ?? 0) + load.bufferBytes;
 
 /** The highest recent rates, because many clients write in bursts. */
 export const peakRate = ({ rates }: SourceHistory): WriteRate => ({
@@ -32,42 +42,30 @@ export const peakRate = ({ rates }: SourceHistory): WriteRate => ({
   bytes: Math.max(0, ...rates.map(({ bytes }) => bytes)),
 });
 
-/** Adds this round's answer to the history. `hasOverflowed`: a replica copies again, because its buffer ran over. */
-export function observe(
-  source: Source,
-  earlier: SourceHistory | undefined,
-  at: number,
-): { readonly history: SourceHistory; readonly hasOverflowed: boolean } {
+/** Adds this round's answer to the history. */
+export function observe(source: Source, earlier: SourceHistory | undefined, at: number): SourceHistory {
   const { redis, load } = source;
-  const sample = { at, changes: load.changes, inputBytes: load.inputBytes, offset: redis.offset };
-  const before = earlier?.runId === redis.runId ? earlier : firstHistory(redis, sample);
+  const { runId, fullSyncs, offset, guard } = redis;
+  const sample = { at, changes: load.changes, inputBytes: load.inputBytes, offset };
+  const first = { runId, sample, rates: [], fullSyncs, syncBytes: 0, growthBytes: 0, peakBufferBytes: 0, failures: 0 };
+  const before: SourceHistory = earlier?.runId === runId ? earlier : first;
   const isDue = at - before.sample.at >= COPIES.sampleMs;
   const rates = isDue ? [rateBetween(before, sample), ...before.rates].slice(0, COPIES.samples.kept) : before.rates;
-  const hasNewCopy = redis.fullSyncs > before.fullSyncs;
-  const hasOverflowed = hasNewCopy && wasBufferDropped(source, before);
-  const history = {
+  const hasNewCopy = fullSyncs > before.fullSyncs;
+  return {
     ...before,
     sample: isDue ? sample : before.sample,
     rates,
     cowPerChange: measuredCowPerChange(load, rates) ?? before.cowPerChange,
-    fullSyncs: redis.fullSyncs,
+    fullSyncs,
+    aborts: guard?.aborts,
+    isAborted: (guard?.aborts ?? 0) > (before.aborts ?? Number.POSITIVE_INFINITY),
+    syncBytes: syncBytes(source),
+    growthBytes: syncBytes(source) - before.syncBytes,
     peakBufferBytes: Math.max(load.bufferBytes, hasNewCopy ? 0 : before.peakBufferBytes),
-    overflows: before.overflows + Number(hasOverflowed),
+    hasOverflowed: hasNewCopy && wasBufferDropped(source, before),
   };
-  return { history, hasOverflowed };
 }
-
-const firstHistory = ({ runId, fullSyncs }: RedisUp, sample: SourceHistory["sample"]): SourceHistory => ({
-  runId,
-  sample,
-  rates: [],
-  cowPerChange: undefined,
-  fullSyncs,
-  peakBufferBytes: 0,
-  overflows: 0,
-  failures: 0,
-  postponed: undefined,
-});
 
 function rateBetween({ sample: before, rates }: SourceHistory, now: SourceHistory["sample"]): WriteRate {
   const seconds = (now.at - before.at) / 1000;
@@ -92,8 +90,6 @@ function measuredCowPerChange({ fork }: CopyLoad, rates: readonly WriteRate[]): 
 
 /** Redis 7.0 does not count overflows. A buffer that was near its limit and is now gone shows one on every server. */
 function wasBufferDropped({ redis, load }: Source, before: SourceHistory): boolean {
-  const limit = bufferLimitOf(redis.settings?.[BUFFER]);
-  const lowest = Math.min(limit?.soft || Number.POSITIVE_INFINITY, limit?.hard || Number.POSITIVE_INFINITY);
   const reached = before.peakBufferBytes + peakRate(before).bytes * COPIES.reactS;
-  return reached >= lowest * 0.75 && load.bufferBytes <= reached / 2;
+  return reached >= lowestLimitOf(redis.settings) * 0.75 && load.bufferBytes <= reached / 2;
 }

@@ -127,6 +127,7 @@ spec:
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master',
         'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried',
+        'redis-ha.io/tuning',
         'redis-ha.io/pod-hostname',
         'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
     # The changed keys that the handlers may not write. Removing load-balancer-source-ranges is allowed, because a

@@ -1,19 +1,19 @@
 /** Tests the decisions about full copies over several rounds. The servers are descriptions, one round a second. */
 import { expect, test } from "vitest";
-import { runTimeChanges } from "../../../handlers/observe/command-counts.ts";
+import { copyLoadOf } from "../../../handlers/observe/copy-load.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { serverMemory } from "../../../handlers/watch/server-memory.ts";
-import type { CopyLoad } from "../../../model/copies.ts";
-import { BACKLOG, BUFFER, beforeTuning, ownChangesOf, type Settings } from "../../../model/copy-tuning.ts";
-import type { RedisFact } from "../../../model/facts.ts";
+import type { CopyLoad, Settings, Tuning } from "../../../model/copies.ts";
+import { BACKLOG, BUFFER, beforeTuning, DELAY, DISKLESS } from "../../../model/copy-tuning.ts";
+import type { RedisFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
+import { asTuning, withChange } from "../../../model/tuning-record.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 import { render } from "../../scenarios/render.ts";
 import { START } from "../../scenarios/words.ts";
 
 const STOCK = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
-const DELAY = "repl-diskless-sync-delay";
 
 /** The server that sends the copy. Sizes are in MiB. */
 interface Sender {
@@ -26,7 +26,14 @@ interface Sender {
   /** the server has restarted, and has loaded so many keys */
   readonly loadedKeys?: number;
   readonly fork?: CopyLoad["fork"];
+  readonly lastFork?: CopyLoad["lastFork"];
+  /** the settings with which it has started */
   readonly settings?: Settings;
+  readonly policy?: string;
+  /** how many forks its guard has ended; absent: no guard watches its memory */
+  readonly aborts?: number;
+  /** a client that is no pod of the group waits for a snapshot */
+  readonly hasStranger?: true;
 }
 
 const ADOPTION: Situation = {
@@ -41,6 +48,7 @@ const GROUP: Situation = {
   service: { selects: "a", record: "a epoch 0" },
 };
 const COPYING: Situation = { ...ADOPTION, redis: { a: "replica f 0 keys=0 syncing" } };
+const SYNCING: Situation = { ...GROUP, redis: { ...GROUP.redis, b: "replica a 0 keys=0 syncing" } };
 
 class Rounds {
   #memory = freshMemory(START);
@@ -50,6 +58,15 @@ class Rounds {
   /** of the last round */
   actions: string[] = [];
   said = "";
+  /** what the actions have set on the sender, and on the master Service */
+  settings: Settings = {};
+  tuning: Tuning = [];
+  isApiDown = false;
+
+  restartHandlers(): this {
+    this.#memory = freshMemory(START);
+    return this;
+  }
 
   run(count: number, situation: Situation, sender: Sender): this {
     for (let round = 0; round < count; round += 1) {
@@ -64,7 +81,12 @@ class Rounds {
         redis: one.redis && this.#loaded(one.redis, sender),
       }));
       const outsiders = facts.outsiders.map((one) => ({ ...one, ...memory, redis: this.#loaded(one.redis, sender) }));
-      const plan = decide({ ...facts, members, outsiders }, this.#memory);
+      const masterService = facts.masterService && { ...facts.masterService, tuning: this.tuning };
+      const plan = decide({ ...facts, members, outsiders, masterService }, this.#memory);
+      for (const action of plan.actions) {
+        if (action.kind === "tune-copies") this.settings = { ...this.settings, ...action.settings };
+        if (action.kind === "record-tuning" && !this.isApiDown) this.tuning = asTuning(JSON.parse(JSON.stringify(action.tuning)));
+      }
       this.#memory = plan.memory;
       this.actions = plan.actions.map(render).filter((text) => /^(copy|tune|break|adopt|\w follows)/.test(text));
       this.said = plan.notices.map(({ reason, message }) => `${reason}: ${message}`).join("\n");
@@ -72,10 +94,11 @@ class Rounds {
     return this;
   }
 
-  #loaded(redis: RedisFact, { used, maxmemory = 0, buffer = 0, fork, settings, loadedKeys }: Sender): RedisFact {
+  #loaded(redis: RedisFact, sender: Sender): RedisFact {
+    const { used, maxmemory = 0, buffer = 0, fork, lastFork, settings, loadedKeys, policy = "noeviction", aborts } = sender;
     if (redis.state !== "up" || redis.role !== "master") return redis;
     const usage = {
-      ...{ bytes: (used + buffer) * MIB, dataBytes: used * MIB, maxmemory: maxmemory * MIB, policy: "noeviction" },
+      ...{ bytes: (used + buffer) * MIB, dataBytes: used * MIB, maxmemory: maxmemory * MIB, policy },
       ...{ expiringKeys: 0, clients: 1, blockedClients: 0, maxclients: 10_000, saveFailed: false },
       enforced: { maxmemory: 0, maxclients: 0, outputBuffer: 0, queryBuffer: 0 },
       done: { saved: 0, received: 0, loaded: 0 },
@@ -85,8 +108,20 @@ class Rounds {
       ...redis,
       usage,
       runId: loadedKeys === undefined ? redis.runId : "restarted",
-      copyLoad: { ...counters, ...(fork && { fork }), backlogBytes: 0, bufferBytes: buffer * MIB, nodeBytes: 16_384 * MIB },
-      settings: { [BUFFER]: STOCK, [BACKLOG]: String(MIB), [DELAY]: "1", ...settings },
+      copyLoad: {
+        ...counters,
+        ...(fork && { fork }),
+        ...(lastFork && { lastFork }),
+        backlogBytes: 0,
+        bufferBytes: buffer * MIB,
+        nodeBytes: 16_384 * MIB,
+      },
+      settings: { [BUFFER]: STOCK, [BACKLOG]: String(MIB), [DELAY]: "1", [DISKLESS]: "yes", ...settings, ...this.settings },
+      ...(aborts !== undefined && { guard: { state: "armed", connected: 2, peers: 2, pauses: 0, aborts } }),
+      replicas: [
+        ...redis.replicas,
+        ...(sender.hasStranger ? [{ ip: "10.9.9.9", port: 0, online: false, offset: 0, lagS: 0 }] : []),
+      ],
       report: redis.report && { ...redis.report, backlog: 0 },
     };
   }
@@ -113,16 +148,39 @@ test("an adoption without room orders no copy, and goes on when the limit has ri
   expect(rounds.run(1, ADOPTION, { ...TIGHT, limit: 128 }).actions).toEqual(["copy from f to a"]);
 });
 
-test("a copy whose fork nears the limit is broken off, and each next try waits twice as long", () => {
-  const sender = { limit: 4096, used: 3000, changesPerS: 5000 };
+test("an adoption whose fork nears the limit is aborted, and each next try waits twice as long", () => {
+  const sender = { limit: 4096, used: 3000, changesPerS: 2000 };
   const forked = (cow: number): Sender => ({ ...sender, fork: { seconds: 20, cowBytes: cow * MIB, cowAgeS: 0 } });
   const rounds = new Rounds();
-  for (const waitS of [30, 60]) {
-    expect(rounds.run(5, COPYING, forked(800)).actions).toEqual([]);
+  for (const waitS of [15, 30]) {
+    expect(rounds.run(5, COPYING, forked(700)).actions).toEqual([]);
     expect(rounds.run(1, COPYING, forked(1000)).actions).toEqual(["break copy from f to a", "a follows none"]);
     expect(rounds.run(waitS - 1, ADOPTION, sender).actions).toEqual([]);
     expect(rounds.run(1, ADOPTION, sender).actions).toEqual(["copy from f to a"]);
   }
+});
+
+/** The server's own save duplicates 5 MiB. */
+const FULL_CACHE: Sender = { limit: 128, used: 115, maxmemory: 96, policy: "allkeys-lru", changesPerS: 1000 };
+const forkOf = (cow: number): Sender => ({ ...FULL_CACHE, fork: { seconds: 2, cowBytes: cow * MIB, cowAgeS: 0 } });
+
+test.for<[string, CopyLoad["lastFork"], boolean]>([
+  ["has fitted", { cowBytes: 5 * MIB, ageS: 10 }, true],
+  ["has not fitted", { cowBytes: 20 * MIB, ageS: 10 }, false],
+  ["was before these writes began", { cowBytes: MIB, ageS: 600 }, false],
+  ["is unknown", undefined, false],
+])("an adoption believes the server's last save, which %s", ([, lastFork, begins]) => {
+  const { actions, said } = new Rounds().run(5, ADOPTION, { ...FULL_CACHE, ...(lastFork && { lastFork }) });
+  expect(actions).toEqual(begins ? ["copy from f to a"] : []);
+  expect(said.endsWith("redis-cli config set maxmemory 51mb")).toBe(!begins);
+});
+
+test("an adoption counts more than 8 KiB for a change, if the fork shows that", () => {
+  const fork = { seconds: 3, cowBytes: 100 * MIB, cowAgeS: 2 };
+  const sender = { limit: 1024, used: 700, changesPerS: 1000 };
+  const rounds = new Rounds().run(4, ADOPTION, sender);
+  expect(rounds.actions).toEqual(["copy from f to a"]);
+  expect(rounds.run(1, COPYING, { ...sender, fork: { ...fork, seconds: 5 } }).actions).toContain("break copy from f to a");
 });
 
 test("an old report of the fork counts with the writes since then", () => {
@@ -137,52 +195,128 @@ test("a fork that shows cheap writes goes on, although unknown ones would not fi
   expect(new Rounds().run(5, COPYING, sender).said).toMatch(/^Adopting: /);
 });
 
-test("a master without room holds copies back, and gets its own settings again", () => {
-  const onDisk = { ...TIGHT, settings: { "repl-diskless-sync": "no" } };
-  const rounds = new Rounds().run(2, GROUP, onDisk);
-  expect(rounds.actions).toEqual([`tune a ${DELAY}=200000001 repl-diskless-sync=yes`]);
-  expect(rounds.said).toContain("CopyPostponed: ");
-  const held = { ...TIGHT, settings: { [DELAY]: "200000001", "repl-diskless-sync": "yes" } };
-  expect(rounds.run(1, GROUP, held).actions).toEqual([]);
-  const allowed = [`tune a repl-diskless-sync=no ${DELAY}=1`];
-  expect(new Rounds().run(2, { ...GROUP, pods: { a: "terminating" } }, held).actions).toEqual(allowed);
-  expect(rounds.run(5, GROUP, { ...held, changesPerS: 0 }).actions).toEqual(allowed);
+test.for<[string, Sender]>([
+  ["has not begun, whatever the writes", { ...FULL_CACHE, changesPerS: 1_000_000 }],
+  ["duplicates less than half of its room", forkOf(5)],
+  ["takes next to nothing on a server at its limit", { ...forkOf(1), used: 127 }],
+  ["is watched by the guard", { ...forkOf(11), aborts: 0 }],
+])("a group leaves a full sync alone that %s", ([, sender]) => {
+  const rounds = new Rounds();
+  for (let round = 0; round < 10; round += 1) expect(rounds.run(1, sender.fork ? SYNCING : GROUP, sender).actions).toEqual([]);
+  expect(rounds.said).not.toContain("CopyPostponed");
+});
+
+const aborted = (change: Partial<Sender> = {}): Rounds =>
+  new Rounds().run(2, GROUP, { ...FULL_CACHE, ...change }).run(1, SYNCING, { ...forkOf(11), ...change });
+
+test("a full sync near the limit is aborted, and each pause is twice as long", () => {
+  const rounds = new Rounds().run(2, GROUP, FULL_CACHE);
+  for (const pauseS of [15, 30, 60]) {
+    expect(rounds.run(1, SYNCING, forkOf(11)).actions).toEqual([`tune a ${DELAY}=${pauseS}`, "break copy from a to b"]);
+    expect(rounds.run(pauseS - 1, GROUP, FULL_CACHE).actions).toEqual([]);
+    expect(rounds.said).toMatch(/CopyPostponed: .* --pod a -- config set maxmemory 51mb$/m);
+    expect(rounds.run(1, GROUP, FULL_CACHE).actions).toEqual([`tune a ${DELAY}=1`]);
+  }
+  expect(rounds.run(1, GROUP, FULL_CACHE).tuning).toEqual([]);
+});
+
+test("an abort by the guard is reported, and begins a pause", () => {
+  const rounds = new Rounds().run(2, GROUP, { ...FULL_CACHE, aborts: 3 });
+  expect([rounds.actions, rounds.said]).toEqual([[], expect.not.stringContaining("CopyBrokenOff")]);
+  expect(rounds.run(1, GROUP, { ...FULL_CACHE, aborts: 4 }).actions).toEqual([`tune a ${DELAY}=15`]);
+  expect(rounds.said).toMatch(/CopyBrokenOff: the guard .* config set maxmemory 51mb$/m);
+});
+
+test("a server that does not evict is not told to lower maxmemory", () => {
+  expect(aborted({ policy: "noeviction" }).said).toMatch(/CopyPostponed: .*--subresource=resize/);
+});
+
+test.for<[string, Situation, Partial<Sender>]>([
+  ["maxmemory is lowered", GROUP, { maxmemory: 51 }],
+  ["the limit is raised", GROUP, { limit: 320 }],
+  ["the writers stop", GROUP, { changesPerS: 0 }],
+  ["somebody else asks for a snapshot", GROUP, { hasStranger: true }],
+  ["the master is being deleted", { ...GROUP, pods: { a: "terminating" } }, {}],
+])("a pause ends when %s", ([, situation, change]) => {
+  const rounds = aborted();
+  expect(rounds.settings).toEqual({ [DELAY]: "15" });
+  expect(rounds.run(6, situation, { ...FULL_CACHE, ...change }).settings).toEqual({ [DELAY]: "1" });
+});
+
+test("the fork for somebody else's snapshot is not aborted", () => {
+  const whole = { ...GROUP, redis: { a: "master 1000", b: "replica a 1000" } };
+  for (const situation of [whole, GROUP])
+    expect(new Rounds().run(1, situation, FULL_CACHE).run(1, situation, { ...forkOf(12), hasStranger: true }).actions).toEqual(
+      [],
+    );
+});
+
+test("new handlers end a pause with the user's own values, and so do handlers without an API server", () => {
+  const onDisk = { ...FULL_CACHE, settings: { [DELAY]: "7", [DISKLESS]: "no" } };
+  const paused = (rounds: Rounds): Rounds => rounds.run(1, GROUP, onDisk).run(1, SYNCING, { ...forkOf(11), ...onDisk });
+  const rounds = paused(new Rounds());
+  expect(rounds.settings).toEqual({ [DELAY]: "15", [DISKLESS]: "yes" });
+  expect(rounds.restartHandlers().run(1, GROUP, onDisk).settings).toEqual(onDisk.settings);
+  const unrecorded = paused(Object.assign(new Rounds(), { isApiDown: true }));
+  expect(unrecorded.run(15, GROUP, onDisk).settings).toEqual(onDisk.settings);
+});
+
+test("the values that release 0.4.0 has marked are put back", () => {
+  const settings = {
+    [DELAY]: "200000004",
+    [DISKLESS]: "yes",
+    [BUFFER]: STOCK.replace("268435456 67108864 60", "22020096 0 7000002"),
+    [BACKLOG]: String(2 * MIB + 1),
+  };
+  const rounds = new Rounds().run(2, GROUP, { ...FULL_CACHE, settings });
+  expect(rounds.settings).toEqual({ [DELAY]: "4", [DISKLESS]: "no", [BUFFER]: STOCK, [BACKLOG]: String(MIB) });
+  expect(rounds.actions).toEqual([]);
+});
+
+test("a report that all data is duplicated, as gVisor gives it, does not count", () => {
+  const loadWith = (cow: number): CopyLoad => {
+    const info = { used_memory: 158, rdb_bgsave_in_progress: 1, current_cow_size: cow, rdb_last_cow_size: cow };
+    return copyLoadOf(new Map(Object.entries(info).map(([name, value]) => [name, String(value)])), (text) => Number(text ?? 0));
+  };
+  expect(loadWith(100)).toMatchObject({ fork: { cowBytes: 100 }, lastFork: { cowBytes: 100 } });
+  expect([loadWith(189).fork?.cowBytes, loadWith(189).lastFork]).toEqual([0, undefined]);
 });
 
 const BUSY: Sender = { limit: 4096, used: 1000, changesPerS: 100, writtenPerS: 15 };
-const ownLimit = (mebibytes: number): Settings => ({ [BUFFER]: `normal 0 0 0 slave ${mebibytes * MIB} 0 7000001` });
-const bufferIn = ({ actions }: Rounds): number =>
-  Math.round(Number(/client-output-buffer-limit=replica (\d+) 0 /.exec(actions.join())?.[1] ?? 0) / MIB);
+const bufferIn = ({ settings }: Rounds): number => Number(/^replica (\d+) 0 0$/.exec(settings[BUFFER] ?? "")?.[1] ?? 0) / MIB;
 
 test.for<[string, Sender, number]>([
-  ["half of the free memory", BUSY, 1527],
-  ["less than the default in a small container", { ...BUSY, limit: 256, used: 50 }, 181],
-  ["half of the data without a limit", { used: 4000, changesPerS: 100, writtenPerS: 15 }, 2000],
+  ["most of the free memory", BUSY, 2749],
+  ["Redis's default in a small container", { ...BUSY, limit: 256, used: 50 }, 256],
+  ["a quarter of the node without a limit", { used: 4000, changesPerS: 100, writtenPerS: 15 }, 4096],
   ["left alone on a quiet server", { ...BUSY, writtenPerS: 0.1 }, 0],
   ["left alone if the user has set it", { ...BUSY, settings: { [BUFFER]: "slave 1000000 0 0" } }, 0],
-  ["left alone if it is close", { ...BUSY, settings: ownLimit(1400) }, 0],
 ])("the buffer for replicas is %s", ([, sender, mebibytes]) => {
   for (const situation of [COPYING, GROUP]) expect(bufferIn(new Rounds().run(2, situation, sender))).toBe(mebibytes);
 });
 
-test("after an overflow the buffer grows, and when it cannot the copy waits", () => {
+test("a buffer of redis-ha follows the free memory, also with new handlers, and never falls below the default", () => {
+  const rounds = new Rounds().run(2, GROUP, BUSY).restartHandlers();
+  expect(rounds.run(2, GROUP, { ...BUSY, used: 1100 }).actions).toEqual([]);
+  expect(bufferIn(rounds.run(1, GROUP, { ...BUSY, used: 4000 }))).toBe(256);
+  expect(bufferIn(rounds.run(1, GROUP, { limit: 4096, used: 1000 }))).toBe(2749);
+});
+
+test("a full sync that overflows the user's buffer gets a pause", () => {
   const after = (copies: number): Situation => ({ ...GROUP, redis: { ...GROUP.redis, a: `master 1000 copies=${copies}` } });
-  const half = { ...BUSY, settings: ownLimit(1527) };
-  const rounds = new Rounds().run(2, after(1), { ...half, buffer: 1520 }).run(1, after(2), half);
-  expect([bufferIn(rounds), rounds.said]).toEqual([2748, expect.not.stringContaining("CopyPostponed")]);
-  const all = { ...BUSY, settings: ownLimit(2748) };
-  rounds.run(2, after(2), { ...all, buffer: 2740 }).run(1, after(3), all);
-  expect(rounds.actions).toContain(`tune a ${DELAY}=100000001`);
-  expect(rounds.said).toMatch(/CopyPostponed: .*client-output-buffer-limit.*--subresource=resize/);
+  const small = { ...BUSY, settings: { [BUFFER]: `slave ${100 * MIB} 0 0` } };
+  const rounds = new Rounds().run(2, after(1), { ...small, buffer: 95 }).run(1, after(2), small);
+  expect(rounds.actions).toContain(`tune a ${DELAY}=15`);
+  expect(rounds.said).toMatch(/CopyPostponed: .*config set client-output-buffer-limit "replica 2749mb 0 0"/);
 });
 
 test.for<[string, Sender, string | undefined]>([
-  ["shrinks near maxmemory", { used: 155, maxmemory: 160, settings: { [BACKLOG]: String(10 * MIB) } }, "1310721"],
-  ["grows to a sixteenth of the limit", BUSY, String(256 * MIB + 1)],
+  ["shrinks near maxmemory", { used: 155, maxmemory: 160, settings: { [BACKLOG]: String(10 * MIB) } }, String(MIB)],
+  ["grows to a sixteenth of the limit", BUSY, String(256 * MIB)],
   ["stays with room and few writes", { limit: 4096, used: 100 }, undefined],
   ["stays if a user has changed it", { used: 155, maxmemory: 160, settings: { [BACKLOG]: String(20 * MIB) } }, undefined],
 ])("the backlog %s", ([, sender, size]) => {
-  expect(/repl-backlog-size=(\d+)/.exec(new Rounds().run(2, GROUP, sender).actions.join())?.[1]).toBe(size);
+  expect(new Rounds().run(2, GROUP, sender).settings[BACKLOG]).toBe(size);
 });
 
 test("a copy that has the writes of the last round takes over, however many have come since", () => {
@@ -191,7 +325,7 @@ test("a copy that has the writes of the last round takes over, however many have
     redis: { a: `replica f ${copy * MIB}` },
     outside: { f: `master ${source * MIB} no-report` },
   });
-  const sender = { used: 10, settings: ownLimit(256) };
+  const sender = { used: 10, settings: { [BUFFER]: "slave 0 0 0", [BACKLOG]: String(2 * MIB) } };
   const rounds = new Rounds().run(1, at(100, 50), sender).run(1, at(150, 95), sender);
   expect(rounds.actions).toEqual([]);
   expect(rounds.run(1, at(200, 190), sender).actions).toEqual(["adopt f by a epoch 0"]);
@@ -223,12 +357,16 @@ test("a source that comes back with its saved data is copied again", () => {
   expect(rounds.run(1, back, { used: 1 }).actions).toEqual(["copy from f to a"]);
 });
 
-test("redis-ha's own changes of a plain Redis count as nobody's", () => {
-  const tuned = { [BUFFER]: STOCK.replace("268435456 67108864 60", "999 0 7000002"), [BACKLOG]: String(MIB + 1) };
-  expect(beforeTuning(tuned)).toEqual({ [BUFFER]: STOCK });
-  const hasChanged = (calls: number): boolean =>
-    runTimeChanges(`cmdstat_config|set:calls=${calls}`, ownChangesOf(tuned)).settings;
-  expect([hasChanged(3), hasChanged(4)]).toEqual([false, true]);
+test("the record tells redis-ha's values from the user's, and counts its changes", () => {
+  const change = (setting: string, is: string): Parameters<typeof withChange>[1] => ({ setting, runId: "one", was: "", is });
+  const changes = [change(BUFFER, "replica 888 0 0"), change(BUFFER, "replica 999 0 0"), change(BACKLOG, String(2 * MIB))];
+  const tuning = changes.reduce(withChange, [] as Tuning);
+  expect(tuning.map(({ sets }) => sets)).toEqual([1, 2]);
+  const settings = { [BUFFER]: STOCK.replace("268435456 67108864 60", "999 0 0"), [BACKLOG]: String(2 * MIB) };
+  const server = { runId: "other", version: "redis 7.0.15", settings } as Partial<RedisUp> as RedisUp;
+  expect(beforeTuning(server, tuning)).toEqual({ [BUFFER]: STOCK });
+  expect(beforeTuning(server, [])).toEqual(settings);
+  expect(asTuning([null, 1, { ...tuning[0], was: "1\r\nFLUSHALL" }, tuning[1]])).toEqual([tuning[1]]);
 });
 
 test("a limit counts once it is applied, and a resize that would restart the server is not offered", () => {
