@@ -1,5 +1,5 @@
 /**
- * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, COPIED and ROOM of test/README.md: the size of a dataset changes how
+ * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, COPIED, ROOM and FITS of test/README.md: the size of a dataset changes how
  * long things take, never what is lost. The checks use the servers' data and files, not what the handlers believe.
  */
 import { isReady } from "./cluster/membership.ts";
@@ -9,6 +9,7 @@ import type { SimGroup } from "./group.ts";
 import type { Plan } from "./plan.ts";
 import { contains, type Entry, writesOf } from "./servers/data.ts";
 import type { RedisServer } from "./servers/redis.ts";
+import { DATASET_BYTES, EMPTY_SERVER_BYTES, MIB } from "./servers/size.ts";
 import { graceOf } from "./shape.ts";
 
 /** A power failure takes the writes of this many ms from an append-only file with `appendfsync everysec`. */
@@ -21,6 +22,8 @@ const AFTER_HOOK_MS = 6000;
 const HAND_OVER_MS = 10_000;
 /** With `durability: replicated`, how long a master may take writes after it has lost its last complete replica, in ms. */
 const UNCOPIED_MS = 4000;
+/** Without a guard, the handlers see a fork once a second. They can abort only one that takes this long to fill the memory, in ms. */
+const SLOW_FILL_MS = 8000;
 /** The clients need some seconds for so many keys, so a server that has lost them cannot hide that. */
 const MANY_KEYS = 100;
 
@@ -111,10 +114,19 @@ export class DataLaws {
     else this.#stopgaps.add(server);
   }
 
-  /** Checks the law ROOM. A master that is being deleted must try its copy at any risk. */
-  #outOfMemory(server: RedisServer, { ending }: PodState): void {
-    if (server.children.running === "copy" && this.#isFair && !ending)
+  /** Checks the law ROOM. Without a guard, a master that is being deleted must try its copy at any risk. */
+  #outOfMemory(server: RedisServer, { ending, part }: PodState): void {
+    const couldAbort = part.plain === true || server.children.runningMs >= SLOW_FILL_MS;
+    const isProtected = server.abortedCopies !== undefined || (couldAbort && !ending);
+    if (server.children.running === "copy" && this.#isFair && isProtected)
       this.#broken("ROOM", `a copy got ${server.name} killed for lack of memory`);
+  }
+
+  /** Whether the law FITS applies: there is only planned work, and a save under the clients' writes fits into the memory. */
+  get mustBecomeWhole(): boolean {
+    const memory = this.#plan.shape.size?.memory;
+    if (memory?.hotMiB === undefined || !this.#isPlanned) return false;
+    return EMPTY_SERVER_BYTES + DATASET_BYTES + memory.hotMiB * MIB <= memory.limitMiB * MIB;
   }
 
   /** Called regularly. */

@@ -51,29 +51,23 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "no copy gets a server killed",
     needs: "large dataset",
     plan: "adoption-at-memory-limit.json",
+    changes: [change("handlers/policies/copies/in-adoption.ts", "mustBegin && mayFill(syncS, source, observed)", "false")],
+  },
+  {
+    name: "size: a copy is not aborted",
+    law: "no copy gets a server killed",
+    needs: "large dataset",
+    plan: "slow-fill-without-guard.json",
     changes: [
-      change("handlers/policies/copies/supervise.ts", "!isForked && neededToBegin(source, history) > freeBytes(source)", "false"),
+      change("handlers/policies/copies/supervise.ts", "const isTooLarge = ips.length > 0 &&", "const isTooLarge = false &&"),
     ],
   },
   {
-    name: "size: a copy is not broken off",
-    law: "no copy gets a server killed",
+    name: "size: a copy that fits is aborted",
+    law: "a group whose own save fits becomes whole",
     needs: "large dataset",
-    plan: "adoption-near-memory-limit.json",
-    changes: [
-      change(
-        "handlers/policies/copies/supervise.ts",
-        "const isTooLarge = receivers.length > 0 &&",
-        "const isTooLarge = false &&",
-      ),
-    ],
-  },
-  {
-    name: "size: a master does not hold copies back",
-    law: "no copy gets a server killed",
-    needs: "large dataset",
-    plan: "copy-near-memory-limit.json",
-    changes: [change("handlers/policies/copies/in-group.ts", "toHoldCopies(settings));", "{});")],
+    plan: "full-cache-gets-replica.json",
+    changes: [change("handlers/policies/copies/room.ts", "left < Math.min(taken / 3, 2 * growthBytes)", "left < 4 * taken")],
   },
   {
     name: "size: an emptied plain Redis is adopted",

@@ -197,6 +197,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const late = urgent();
   if (late !== undefined) return late;
   if (watch.wellMs === 0) {
+    if (laws.data.mustBecomeWhole) return verdict("FITS", `its own save fits, but the group is not whole: ${unwell(group)}`);
     if (isHalted()) return verdict("", "halted");
     return verdict("INV3", `not well ${Math.round(convergeMs / 1000)} s after the last fault: ${unwell(group)}`);
   }

@@ -1,4 +1,5 @@
 /** Draws the size of a dataset, and situations that only a large dataset makes dangerous (data-laws.ts). */
+import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import type { Fault, Target } from "./fault.ts";
 import { type Durations, NO_TIME, totalMs } from "./servers/size.ts";
 import type { Shape } from "./shape.ts";
@@ -123,7 +124,27 @@ const copyNearLimit: Situation = (random, shape, at) => {
   const raise: Fault = { at: at + between(random, 10_000, 20_000), kind: "raise memory limit", limitMiB: 3072 };
   return random.chance(0.5)
     ? { shape: { ...nearLimit, stateful: false, plain: true }, faults: [], early: [raise] }
-    : { shape: nearLimit, faults: [{ at, kind: "delete pod", target: "replica" }, raise] };
+    : { shape: guarded(nearLimit), faults: [{ at, kind: "delete pod", target: "replica" }, raise] };
+};
+
+/** Only a guard is fast enough for all writes that a situation draws. */
+const guarded = (shape: Shape): Shape => ({ ...shape, downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true, apart: false });
+
+/** A full cache takes many changes of a part of its keys, so its own save fits. It needs a copy, and nobody helps. */
+const fullCache: Situation = (random, shape, at) => {
+  const { size, ...sized } = withSize(
+    random,
+    { ...shape, volume: false, persistence: "none" },
+    { saveMs: between(random, 2000, 8000) },
+  );
+  const roomMiB = between(random, 60, 350);
+  const hotMiB = between(random, 1, roomMiB * 0.6);
+  const memory = { limitMiB: 1032 + roomMiB, changesPerWrite: between(random, 500, 20_000), hotMiB };
+  const work = random.pick<Fault>([
+    { at, kind: "delete pod", target: "replica" },
+    { at, kind: "rollout" },
+  ]);
+  return { shape: { ...sized, size: { durations: size?.durations ?? NO_TIME, memory } }, faults: [work] };
 };
 
 const SITUATIONS = [
@@ -135,6 +156,7 @@ const SITUATIONS = [
   deletedDuringCopy,
   wayBack,
   copyNearLimit,
+  fullCache,
 ];
 
 /** Returns a random situation for a group of the given shape. */

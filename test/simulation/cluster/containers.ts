@@ -105,7 +105,8 @@ export class Containers {
       defersLoad,
       diskMs,
       size: this.#shared.size,
-      parameters: settings.limitMiB === undefined ? parameters : { [SYNC_DELAY]: "1", ...parameters },
+      parameters:
+        settings.limitMiB === undefined ? parameters : { [SYNC_DELAY]: "1", "repl-diskless-sync": "yes", ...parameters },
       replicaof,
     });
     server.hasWorkers = settings.hasWorkers === true;
@@ -153,6 +154,7 @@ export class Containers {
       world.log(this.#pod.name, `starts at ${site.ip} with ${server.head.keys} keys, as a replica of ${replicaof.ip}`);
       this.#events.running();
       const isGuarded = this.#pod.part.sentinel && this.#shared.settings.annotations[ANNOTATION.guard] === "enabled";
+      if (isGuarded && this.#shared.settings.limitMiB !== undefined) server.abortedCopies = 0;
       if (isGuarded) new Guard(pod, server, () => this.sentinel);
       await new Watcher(pod).run();
     };

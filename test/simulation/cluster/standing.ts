@@ -107,11 +107,12 @@ export class Standing {
   #report(state: GuardReport["state"], connected: number): void {
     const { hasResigned, isCopying, isCutOff } = this.#out;
     const word = hasResigned ? "resigned" : isCopying ? "copying" : isCutOff ? "cut-off" : "good";
-    if (this.#reported === state + word) return;
-    this.#reported = state + word;
+    const aborts = this.#server.abortedCopies === undefined ? "" : ` aborts=${this.#server.abortedCopies}`;
+    if (this.#reported === state + word + aborts) return;
+    this.#reported = state + word + aborts;
     this.#server.parameters.set(
       GUARD_REPORT_PARAMETER,
-      ` guard=${state} peers=${connected}/${connected} pauses=0 standing=${word}`,
+      ` guard=${state} peers=${connected}/${connected} pauses=0${aborts} standing=${word}`,
     );
   }
 

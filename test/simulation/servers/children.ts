@@ -21,6 +21,8 @@ export interface Parent {
   /** Keeps the server from answering for `ms`, and calls `then` afterwards. */
   block(ms: number, then: () => void): void;
   onOutOfMemory(): void;
+  /** Ends a copy at the memory limit, and returns true, if a guard watches the memory (docker/guard/memory.c). */
+  abortCopy(): boolean;
 }
 
 const TICK_MS = 100;
@@ -97,10 +99,11 @@ export class Children {
     this.#parent.proc.after(TICK_MS, () => {
       const { size, head } = this.#parent;
       if (this.#running !== running || size?.memory === undefined) return;
-      this.duplicatedBytes = Math.min(DATASET_BYTES, (head.keys - keysAtFork) * size.memory.changesPerWrite * PAGE_BYTES);
+      const hotBytes = size.memory.hotMiB === undefined ? DATASET_BYTES : size.memory.hotMiB * MIB;
+      this.duplicatedBytes = Math.min(hotBytes, (head.keys - keysAtFork) * size.memory.changesPerWrite * PAGE_BYTES);
       const usedBytes = EMPTY_SERVER_BYTES + DATASET_BYTES + this.duplicatedBytes;
-      if (usedBytes > size.memory.limitMiB * MIB) this.#parent.onOutOfMemory();
-      else this.#duplicatePages(running, keysAtFork);
+      if (usedBytes <= size.memory.limitMiB * MIB) this.#duplicatePages(running, keysAtFork);
+      else if (this.running !== "copy" || !this.#parent.abortCopy()) this.#parent.onOutOfMemory();
     });
   }
 }

@@ -8,6 +8,7 @@ import { Transfers } from "./transfer.ts";
 const SYNC_DELAY_MS = 1000;
 
 interface Follower {
+  readonly id: number;
   readonly ip: string;
   readonly port: number;
   online: boolean;
@@ -26,6 +27,7 @@ export class Followers {
   readonly #all = new Map<Connection, Follower>();
   readonly #transfers: Transfers;
   #good = 0;
+  #nextId = 1;
   /** the replicas that `copyAnew` has dropped, when their snapshot is ready, and how long the later writes take */
   #slowCopy = { ips: new Set<string>(), readyAt: 0, catchUpMs: 0 };
 
@@ -84,6 +86,23 @@ export class Followers {
 
   drop(): void {
     for (const connection of [...this.#all.keys()]) this.#server.close(connection);
+  }
+
+  /** CLIENT LIST TYPE replica */
+  clientList(): string {
+    return [...this.#all.values()].map(({ id, ip }) => `id=${id} addr=${ip}:40000 flags=S cmd=psync user=default`).join("\n");
+  }
+
+  /** CLIENT KILL ID */
+  kill(id: number): number {
+    const killed = [...this.#all].filter(([, one]) => one.id === id);
+    for (const [connection] of killed) this.#server.close(connection);
+    return killed.length;
+  }
+
+  /** A master closes the connections of the replicas whose child has ended (updateSlavesWaitingBgsave). */
+  abortTransfer(): void {
+    for (const connection of this.#transfers.receivers) this.#server.close(connection);
   }
 
   /** Drops all replicas but `kept`. They need a full copy, which takes `ms`, and then `catchUpMs` for the later writes. */
@@ -170,6 +189,7 @@ export class Followers {
     }
     connection.type = "replica";
     const follower: Follower = {
+      id: this.#nextId++,
       ip: psync.ip,
       port: psync.port,
       online: false,

@@ -73,6 +73,8 @@ export abstract class RedisProcess extends Server {
   onFlush: (next: Entry) => void = () => undefined;
   /** called when the server and its child exceed the memory limit */
   onOutOfMemory: () => void = () => this.proc.kill();
+  /** how many copies its guard has aborted; undefined: no guard watches its memory */
+  abortedCopies: number | undefined;
   /** called when a client's write is accepted, so that ledger.ts can record the write */
   onWrite: (write: string, entry: Entry) => void = () => undefined;
   /**
@@ -165,6 +167,13 @@ export abstract class RedisProcess extends Server {
   /** Whether the server would accept a client's write now. */
   get writable(): boolean {
     return this.proc.alive && !this.proc.frozen && this.isMaster && !this.loading && !this.paused && this.followers.enough;
+  }
+
+  abortCopy(): boolean {
+    if (this.abortedCopies === undefined) return false;
+    this.abortedCopies += 1;
+    this.followers.abortTransfer();
+    return true;
   }
 
   /** Whether the server answers PING with MASTERDOWN: its replication link is down, and it serves no stale data. */

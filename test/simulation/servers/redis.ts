@@ -154,12 +154,14 @@ export class RedisServer extends RedisProcess {
         this.resume();
         return "OK";
       case "KILL": {
+        if (command[2] === "ID") return this.followers.kill(Number(command[3]));
         const type = command[3] ?? "";
         const killed = [...this.connections].filter((one) => one !== connection && one.type === type);
         for (const one of killed) this.close(one);
         return killed.length;
       }
       case "LIST":
+        if (command[3] === "replica") return this.followers.clientList();
         return [...this.connections]
           .map(
             ({ name, waiting, usedAt }) =>

@@ -31,6 +31,8 @@ export interface Memory {
   readonly limitMiB: number;
   /** each write of a simulated client stands for so many changes. While a child runs, the kernel duplicates a page for each */
   readonly changesPerWrite: number;
+  /** the changes touch only so much of the dataset, like those of a cache; default: all of it */
+  readonly hotMiB?: number;
 }
 
 /** A dataset that is large enough to matter. */

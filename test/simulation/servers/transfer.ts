@@ -6,13 +6,13 @@ import { DATASET_BYTES } from "./size.ts";
 
 /** How often a replica hears of the progress, in ms. */
 const PART_MS = 1000;
-/** How many seconds a master waits for more replicas. The handlers set a long time to hold copies back. */
+/** How many seconds a master waits for more replicas. The handlers raise it after an aborted copy. */
 export const SYNC_DELAY = "repl-diskless-sync-delay";
 
 export class Transfers {
   readonly #server: ReplicationServer;
-  /** the replicas that wait for the next child */
-  readonly #waiting = new Set<Connection>();
+  /** the replicas that wait for the next child, and since when */
+  readonly #waiting = new Map<Connection, number>();
   /** the replicas that the running child writes to */
   readonly #receiving = new Set<Connection>();
   /** tells which data a replica gets */
@@ -29,22 +29,27 @@ export class Transfers {
     return Math.max(saveMs, transferMs);
   }
 
+  get receivers(): Connection[] {
+    return [...this.#receiving];
+  }
+
   add(connection: Connection): void {
-    this.#waiting.add(connection);
+    this.#waiting.set(connection, this.#server.proc.world.now);
     this.#tick();
   }
 
   /** Replicas that ask within the same second share one child. */
   #startChild(): void {
     const server = this.#server;
-    const isHeldBack = Number(server.parameters.get(SYNC_DELAY) ?? 1) > 1;
-    if (this.#waiting.size === 0 || isHeldBack || server.children.running !== undefined) return;
+    const waitedMs = server.proc.world.now - Math.min(...this.#waiting.values());
+    const isDelayed = waitedMs < (Number(server.parameters.get(SYNC_DELAY) ?? 1) - 1) * 1000;
+    if (this.#waiting.size === 0 || isDelayed || server.children.running !== undefined) return;
     let { head, replid } = server;
     let beganAt = 0;
     const forked = (): void => {
       ({ head, replid } = server);
       beganAt = server.proc.wallMs;
-      for (const one of this.#waiting) {
+      for (const one of this.#waiting.keys()) {
         this.#receiving.add(one);
         this.#onFork(one, head);
       }
@@ -71,7 +76,7 @@ export class Transfers {
     const { proc, children } = this.#server;
     proc.after(PART_MS, () => {
       const receivedBytes = Math.floor(DATASET_BYTES * Math.min(1, children.runningMs / Math.max(1, this.#ms)));
-      for (const { end } of this.#waiting) end.send({ receivedBytes: 0 } satisfies Stream);
+      for (const { end } of this.#waiting.keys()) end.send({ receivedBytes: 0 } satisfies Stream);
       for (const { end } of this.#receiving) end.send({ receivedBytes } satisfies Stream);
       this.#startChild();
       this.#isTicking = false;
