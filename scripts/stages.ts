@@ -39,6 +39,7 @@ const CI_ON_CLUSTER = [
   "crash-way-back",
   "elections",
   "findings/ending-pods",
+  "full-cache",
   "handover",
   "leave-group",
   "minority",

@@ -92,7 +92,7 @@ test.concurrent.for(SIZED_IMAGES)(
 );
 
 test.runIf(IS_FULL).concurrent.for(SIZED_IMAGES)(
-  "a nearly full Redis without writes is adopted, and its next replica waits for room: %s",
+  "a nearly full Redis without writes is adopted, and its next replica gets no master killed: %s",
   LIMIT,
   async (image, { k8s, space }) => {
     const plain = await startNearlyFull(k8s, space, STATEFUL_SET, image);
