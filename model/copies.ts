@@ -57,9 +57,6 @@ export interface SourceHistory {
   readonly peakBufferBytes: number;
   /** a replica has asked for another full sync in this round, because its buffer ran over */
   readonly hasOverflowed?: boolean;
-  /** `GuardReport.aborts`, and whether it has risen in this round */
-  readonly aborts?: number | undefined;
-  readonly isAborted?: boolean;
   /** the copy-on-write and the buffer, and how much they have grown since the round before */
   readonly syncBytes: number;
   readonly growthBytes: number;
@@ -104,7 +101,7 @@ export interface AdoptionSource {
 }
 
 export interface CopiesMemory {
-  /** `GuardReport.aborts` of the last round, by run ID */
+  /** `GuardReport.aborts` of the last round, by pod UID */
   readonly guardAborts?: ReadonlyMap<string, number>;
   /** the record, while the master Service has an older one */
   readonly unrecordedTuning?: Tuning | undefined;

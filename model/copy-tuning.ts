@@ -1,4 +1,5 @@
 /** The settings that redis-ha changes on a server that sends full syncs (docs/design/copies.md). Pure. */
+import { STOCK_BACKLOG } from "./backlog.ts";
 import type { Settings, Tuned, Tuning } from "./copies.ts";
 import type { RedisUp } from "./facts.ts";
 import { MIB } from "./pod-remarks.ts";
@@ -9,10 +10,6 @@ export const DELAY = "repl-diskless-sync-delay";
 export const DISKLESS = "repl-diskless-sync";
 
 export const STOCK_BUFFER = { hard: 256 * MIB, text: `${256 * MIB} ${64 * MIB} 60` } as const;
-/** The default repl-backlog-size of Redis and of Valkey. */
-export const STOCK_BACKLOG = { redis: MIB, valkey: 10 * MIB } as const;
-
-export const isStockBacklog = (bytes: number): boolean => bytes === STOCK_BACKLOG.redis || bytes === STOCK_BACKLOG.valkey;
 
 const REPLICA_LIMITS = /(?<=\b(?:slave|replica) )\d{1,15} \d{1,15} \d{1,9}\b/;
 

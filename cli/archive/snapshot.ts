@@ -1,5 +1,6 @@
 /** Reads from a pod's Redis with the command line tool of its own image, so the pod needs no archiver. */
 
+import { REASON } from "../../model/reasons.ts";
 import { Problem } from "../exit.ts";
 import type { Target } from "../target.ts";
 import { bytes, progress } from "../terminal.ts";
@@ -17,6 +18,8 @@ if [ -n "$HA_SYSTEM_PASSWORD" ]; then
 fi
 exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" "$@" --rdb -`);
 
+const IF_NO_ROOM = `If it lacked the memory for a fork, the Event ${REASON.CopyBrokenOff} of the master Service has a command that makes room`;
+
 export const snapshotOf =
   (target: Target, { name, pod, redis }: Member, signal: AbortSignal): Download =>
   async (write) => {
@@ -27,7 +30,7 @@ export const snapshotOf =
     };
     const running = runInShell(target, placeOf(pod, redis.name), SNAPSHOT, { stdout, signal });
     const { code, errors } = await progress(() => `copying the data of ${name}, ${bytes(received)}`, running);
-    if (code !== 0) throw new Problem(`pod ${name} gave no snapshot: ${lastLines(errors)}`);
+    if (code !== 0) throw new Problem(`pod ${name} gave no snapshot: ${lastLines(errors)}\n${IF_NO_ROOM}`);
     const [, size] = /(?:writing|after) (\d+) bytes/.exec(errors) ?? [];
     return size === undefined ? {} : { bytes: Number(size) };
   };

@@ -19,6 +19,8 @@
 #define RESERVE (3 * MIB)
 /* Writes duplicate at most about this much in a millisecond. */
 #define FASTEST_GROWTH MIB
+/* As in redis-rdb-to-slaves. */
+#define SYNC_TITLE "-rdb-to-"
 /* The pauses between two looks. A full cache always has little memory left, so without a fork the pause stays cheap. */
 enum { LEAST_MS_IN_FORK = 2, LEAST_MS = 20, MOST_MS = 1000 };
 
@@ -63,15 +65,16 @@ static long long used_bytes(void) {
 
 /* The child that sends a snapshot to replicas, which its title shows. 0: there is none. The user's own saves are not ours. */
 static pid_t sync_fork(void) {
-  char children[1024], title[64], folder[32];
+  char children[1024], title[2048], folder[32];
   char *next = read_text(children_file, children, sizeof children);
   for (pid_t child; (child = strtol(next, &next, 10)) > 0;) {
     snprintf(folder, sizeof folder, "/proc/%d", child);
     int file = open_in(folder, "cmdline");
     if (file < 0) continue;
-    read_text(file, title, sizeof title);
+    ssize_t length = read(file, title, sizeof title);
     close(file);
-    if (strstr(title, "-rdb-to-") != NULL) return child;
+    /* The title is not the first word if a dynamic loader has started the server. */
+    if (length > 0 && memmem(title, length, SYNC_TITLE, strlen(SYNC_TITLE)) != NULL) return child;
   }
   return 0;
 }

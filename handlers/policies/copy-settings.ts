@@ -1,6 +1,6 @@
 /** Copies to the replicas the settings that were changed on the master with CONFIG SET. */
-import { crowdsOutData } from "../../model/backlog.ts";
-import { BACKLOG, isStockBacklog, isTuned, toPutBack } from "../../model/copy-tuning.ts";
+import { crowdsOutData, isStockBacklog } from "../../model/backlog.ts";
+import { BACKLOG, isTuned, toPutBack } from "../../model/copy-tuning.ts";
 import type { RedisUp } from "../../model/facts.ts";
 import { HIDDEN_SETTINGS, isSecretSetting } from "../../model/hidden-settings.ts";
 import { redisUp, sameAddress } from "../../model/members.ts";

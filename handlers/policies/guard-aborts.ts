@@ -1,22 +1,27 @@
 /** Reports the full syncs that a guard has aborted just before its container's memory limit. This policy plans no actions. */
 import { withHelp } from "../../model/causes.ts";
-import { redisUp } from "../../model/members.ts";
+import type { CopiesMemory } from "../../model/copies.ts";
+import { ownRedis, type RedisMember, redisUp } from "../../model/members.ts";
 import { REASON } from "../../model/reasons.ts";
 import { toMakeRoom } from "./copies/advice.ts";
 import { memberSource } from "./copies/source.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 
-/** The first answer of a server reports nothing: an earlier handlers process has reported those aborts. */
+/** Whether the guard's count has risen since the last round. An earlier handlers process has reported the first count. */
+export const hasNewAbort = ({ member, redis }: RedisMember, { guardAborts: before }: CopiesMemory): boolean =>
+  (redis.guard?.aborts ?? 0) > (before?.get(member.pod.uid) ?? Number.POSITIVE_INFINITY);
+
+/** Runs after `fullCopies`, which needs the counts of the last round too. */
 export const guardAborts: Policy = ({ facts, found, memory }) => {
   const master = found.kind === "confirmed" ? memberSource(found, []) : undefined;
   if (master === undefined) return NOTHING;
-  const servers = redisUp(facts).map(({ member, redis }) => ({
-    pod: member.pod,
-    runId: redis.runId,
-    aborts: redis.guard?.aborts ?? 0,
-  }));
-  const sender = servers.find(({ runId, aborts }) => aborts > (memory.guardAborts?.get(runId) ?? aborts));
-  const seen = { guardAborts: new Map(servers.map(({ runId, aborts }) => [runId, aborts])) };
+  const sender = redisUp(facts).find((one) => hasNewAbort(one, memory))?.member;
+  // A server near its limit often misses a round, and keeps its count meanwhile.
+  const counts = facts.members.flatMap((member): [string, number][] => {
+    const aborts = ownRedis(member)?.guard?.aborts ?? memory.guardAborts?.get(member.pod.uid);
+    return aborts === undefined ? [] : [[member.pod.uid, aborts]];
+  });
+  const seen = { guardAborts: new Map(counts) };
   if (sender === undefined) return { actions: [], memory: seen };
   // A replica that sends a backup ignores maxmemory, and gets its master's evictions.
   const message = withHelp(

@@ -53,21 +53,26 @@ class FullCache {
     await this.plain.untilGroup(2);
   }
 
+  /** Tries again, because a fork or a change of master can keep the answer back. */
+  async call(...words: string[]): Promise<unknown> {
+    return await waitUntil(words.join(" "), STEP_MS, async () => await this.#space.client.command(this.plain.target, ...words));
+  }
+
   async info(name: string): Promise<number> {
-    const text = String(await this.#space.client.command(this.plain.target, "INFO"));
+    const text = String(await this.call("INFO"));
     return Number(new RegExp(`^${name}:(\\d+)`, "m").exec(text)?.[1]);
   }
 
   /** Fills the cache until it evicts. Each batch waits for the replica, whose buffer would otherwise take the last room. */
   async fill(): Promise<void> {
-    const { client } = this.#space;
-    await client.command(this.plain.target, "CONFIG", "SET", "maxmemory", String(this.#maxmemory));
+    await this.call("CONFIG", "SET", "maxmemory", String(this.#maxmemory));
     const evicted = await this.info("evicted_keys");
     const batch = [
       ["EVAL", ADD, "0", "500"],
       ["WAIT", String((await this.plain.pods()).length - 1), "2000"],
     ];
-    while ((await this.info("evicted_keys")) < evicted + 500) await client.commands(this.plain.target, batch, 10_000);
+    while ((await this.info("evicted_keys")) < evicted + 500)
+      await this.#space.client.commands(this.plain.target, batch, 10_000).catch(() => undefined);
   }
 
   /** Makes about 1,000 changes a second while `work` runs, 100 of them new entries. */
@@ -169,7 +174,7 @@ test.concurrent.for(SIZED_IMAGES.flatMap((image) => [75, 90].map((percent) => [p
       }
     });
     if (percent === 75) expect(cache.commandsRun).toBe(0);
-    const settings = await space.client.command(plain.target, "CONFIG", "GET", "repl-diskless-sync-delay");
+    const settings = await cache.call("CONFIG", "GET", "repl-diskless-sync-delay");
     expect(settings).toEqual(["repl-diskless-sync-delay", "5"]);
   },
 );

@@ -1,15 +1,14 @@
 /** Sizes the buffer for replicas and the backlog by the memory that is free, unless the user has set them. Pure. */
+import { isStockBacklog, STOCK_BACKLOG } from "../../../model/backlog.ts";
 import type { Settings, SourceHistory } from "../../../model/copies.ts";
 import type { TuneCopiesAction } from "../../../model/copy-actions.ts";
 import {
   BACKLOG,
   BUFFER,
   beforeTuning,
-  isStockBacklog,
   isTuned,
   lowestLimitOf,
   replicaLimitsOf,
-  STOCK_BACKLOG,
   STOCK_BUFFER,
 } from "../../../model/copy-tuning.ts";
 import { MIB, mebibytes } from "../../../model/pod-remarks.ts";
@@ -46,7 +45,7 @@ export function resizeBuffer(source: Source, history: SourceHistory): TuneCopies
   const isQuiet = load.bufferBytes + peakRate(history).bytes * COPIES.bufferAheadS < STOCK_BUFFER.hard / 16;
   const isUsers = replicaLimitsOf(beforeTuning(redis, tuning)) !== STOCK_BUFFER.text;
   if ((isTuned(BUFFER, redis, tuning) ? isClose : isQuiet) || isUsers) return [];
-  const message = `pod ${server.name} now buffers up to ${mebibytes(wanted)} of writes for its replicas (${BUFFER}), to fit its writes and its free memory`;
+  const message = `pod ${server.name} now buffers up to ${mebibytes(wanted)} of writes for its replicas (${BUFFER})`;
   return [tune(source, { [BUFFER]: `replica ${wanted} 0 0` }, message)];
 }
 

@@ -52,12 +52,8 @@ export function withinMemory(context: Context, outsider: OutsiderFact, plain: Re
   const step = ((): Step => {
     const why = isWaiting || lacksRoom ? history.postponed?.message : mustBegin && tooSmall(facts, source, successor);
     if (why) return blocked(facts, `${outsider.pod} keeps serving, because ${why}`, followers);
-    if (
-      followers.length === 0 &&
-      isWanted &&
-      history.rates.length < COPIES.samples.least &&
-      freeBytes(source) < source.usage.bytes
-    )
+    const isMeasured = history.rates.length >= COPIES.samples.least || freeBytes(source) >= source.usage.bytes;
+    if (mustBegin && followers.length === 0 && !isMeasured)
       return waiting(REASON.Adopting, `redis-ha measures the writes of ${outsider.pod}, to see whether a copy has room`);
     // The comparison of the two servers would take a change that the Service does not show yet for the user's.
     if (memory.unrecordedTuning !== undefined && tuned.memory?.unrecordedTuning !== undefined)

@@ -9,6 +9,7 @@ import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { isEnding } from "../../../model/stopping.ts";
 import { comparedMember, heir } from "../copy-pair.ts";
+import { hasNewAbort } from "../guard-aborts.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
 import { recorded, tuningOf } from "../record-tuning.ts";
 import { resizeBacklog, tune } from "./buffers.ts";
@@ -41,7 +42,8 @@ export const fullCopies: Policy = (context): Step => {
   const plain = facts.leaving === undefined ? undefined : heir(facts)?.redis;
   const plainLacksCopy = plain?.state === "up" && !hasCopy(plain, found.address);
   // The data of a master that ends survives only by a full sync, whatever the risk.
-  const request = { facts, source, isWanted: (lacking.length > 0 || plainLacksCopy) && !isEnding(found.member) };
+  const isWanted = (lacking.length > 0 || plainLacksCopy) && !isEnding(found.member);
+  const request = { facts, source, isWanted, isAborted: hasNewAbort(found, memory) };
   const { actions, history } = supervise(request, observe(source, memory.sourceHistory, facts.at));
   const postponed = isPaused(request, history) ? history.postponed : undefined;
   // `redis-cli --rdb` and other people's replicas do not wait for our pause.

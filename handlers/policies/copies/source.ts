@@ -45,7 +45,7 @@ export const peakRate = ({ rates }: SourceHistory): WriteRate => ({
 /** Adds this round's answer to the history. */
 export function observe(source: Source, earlier: SourceHistory | undefined, at: number): SourceHistory {
   const { redis, load } = source;
-  const { runId, fullSyncs, offset, guard } = redis;
+  const { runId, fullSyncs, offset } = redis;
   const sample = { at, changes: load.changes, inputBytes: load.inputBytes, offset };
   const first = { runId, sample, rates: [], fullSyncs, syncBytes: 0, growthBytes: 0, peakBufferBytes: 0, failures: 0 };
   const before: SourceHistory = earlier?.runId === runId ? earlier : first;
@@ -58,8 +58,6 @@ export function observe(source: Source, earlier: SourceHistory | undefined, at: 
     rates,
     cowPerChange: measuredCowPerChange(load, rates) ?? before.cowPerChange,
     fullSyncs,
-    aborts: guard?.aborts,
-    isAborted: (guard?.aborts ?? 0) > (before.aborts ?? Number.POSITIVE_INFINITY),
     syncBytes: syncBytes(source),
     growthBytes: syncBytes(source) - before.syncBytes,
     peakBufferBytes: Math.max(load.bufferBytes, hasNewCopy ? 0 : before.peakBufferBytes),

@@ -21,10 +21,12 @@ export interface CopyRequest {
   readonly successor?: NamedPod | undefined;
   /** in an adoption: an estimate ends the sync too */
   readonly isAtRisk?: boolean;
+  /** the guard has just ended the fork */
+  readonly isAborted?: boolean;
 }
 
 export function supervise(request: CopyRequest, history: SourceHistory): { actions: Action[]; history: SourceHistory } {
-  const { facts, source, isWanted, isAtRisk } = request;
+  const { facts, source, isWanted, isAtRisk, isAborted } = request;
   const resized = resizeBuffer(source, history);
   if (!isWanted) return { actions: resized, history: { ...history, failures: 0, peakBufferBytes: 0, postponed: undefined } };
   // A pod that does not answer may be busy with the very data that it gets.
@@ -37,12 +39,10 @@ export function supervise(request: CopyRequest, history: SourceHistory): { actio
     .map(({ address }) => address.ip);
   const isTooLarge = ips.length > 0 && (isAtRisk === true || isNearLimit(source, history));
   const isHopeless = history.hasOverflowed && resized.length === 0;
-  if (!isTooLarge && !isHopeless && !history.isAborted) return { actions: resized, history };
-  const cause = isHopeless ? "it would overflow the buffer again" : "it was about to fill that server's memory";
-  const message = `the full sync from ${source.server.name} was aborted, because ${cause}`;
-  const abort: Action[] =
-    ips.length > 0 && !history.isAborted ? [{ kind: "break-copy", server: source.server, ips, message }] : [];
-  const actions = [...resized, ...abort];
+  if (!isTooLarge && !isHopeless && !isAborted) return { actions: resized, history };
+  const message = `the full sync from ${source.server.name} was aborted before it filled the ${isHopeless ? "buffer" : "memory"}`;
+  const abort: Action = { kind: "break-copy", server: source.server, ips, message };
+  const actions = ips.length > 0 && !isAborted ? [...resized, abort] : resized;
   if (isPaused(request, history)) return { actions, history };
   const pauseS = Math.min(COPIES.pauseS.first * 2 ** history.failures, COPIES.pauseS.most);
   const why = isHopeless ? overflow(request) : lackOfRoom(request, history);
@@ -71,10 +71,11 @@ export function postpone({ facts, source }: CopyRequest, history: SourceHistory,
   return { ...history, postponed: { message, at: facts.at, pauseS, limits: limitsOf(source), changes } };
 }
 
-/** A pause ends early if the user changes a limit, or stops the writers. */
+/** A pause ends early if the user changes a limit, or stops the writers. Evicted keys take seconds to leave the RSS. */
 export function isPaused({ facts, source }: CopyRequest, history: SourceHistory): boolean {
   const { postponed } = history;
-  if (postponed === undefined || postponed.limits !== limitsOf(source)) return false;
+  const isShrinking = source.usage.maxmemory > 0 && source.usage.bytes > 1.5 * source.usage.maxmemory;
+  if (postponed === undefined || (postponed.limits !== limitsOf(source) && !isShrinking)) return false;
   return facts.at < postponed.at + postponed.pauseS * 1000 && peakRate(history).changes >= postponed.changes / 4;
 }
 

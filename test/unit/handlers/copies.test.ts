@@ -232,7 +232,7 @@ test("a server that does not evict is not told to lower maxmemory", () => {
 });
 
 test.for<[string, Situation, Partial<Sender>]>([
-  ["maxmemory is lowered", GROUP, { maxmemory: 51 }],
+  ["maxmemory is lowered", GROUP, { maxmemory: 51, used: 70 }],
   ["the limit is raised", GROUP, { limit: 320 }],
   ["the writers stop", GROUP, { changesPerS: 0 }],
   ["somebody else asks for a snapshot", GROUP, { hasStranger: true }],
@@ -241,6 +241,10 @@ test.for<[string, Situation, Partial<Sender>]>([
   const rounds = aborted();
   expect(rounds.settings).toEqual({ [DELAY]: "15" });
   expect(rounds.run(6, situation, { ...FULL_CACHE, ...change }).settings).toEqual({ [DELAY]: "1" });
+});
+
+test("a pause goes on while the evicted keys are still resident", () => {
+  expect(aborted().run(6, GROUP, { ...FULL_CACHE, maxmemory: 51 }).settings).toEqual({ [DELAY]: "15" });
 });
 
 test("the fork for somebody else's snapshot is not aborted", () => {
