@@ -26,8 +26,8 @@ import { NamespaceBudgets } from "./limits/namespace-budgets.ts";
 import { Schedule } from "./limits/schedule.ts";
 import { untilNoCompetingPods } from "./other-handlers.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
+import { OldAliases } from "./owned/old-aliases.ts";
 import { Pools } from "./pool/pools.ts";
-import type { ResolvesTo } from "./service/cluster-dns.ts";
 import { type EndpointsView, usedOfSlice } from "./service/endpoints-view.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { DeletedGroups } from "./watch/deleted-groups.ts";
@@ -69,8 +69,6 @@ export interface HandlersOptions {
   readonly growDeployments?: boolean;
   /** find out who has scaled a group down, and who replicates from it (policies/other-controllers.ts) */
   readonly checkOtherControllers?: boolean;
-  /** absent: DNS is not asked, so headless Services go on selecting the master's pod */
-  readonly resolvesTo?: ResolvesTo;
   readonly onReady?: () => void;
 }
 
@@ -141,6 +139,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const { memory, secondaryMemory, pace } = namespaceBudgets;
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
+  let oldAliases: OldAliases | undefined;
   const common = { kube, log, memory, pace, labelSelector: LABEL.cluster };
   const pods = watchObjects<Pod>({
     ...common,
@@ -164,7 +163,10 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     ...common,
     path: PATH.endpointSlices(inNamespace),
     used: usedOfSlice,
-    onEvent: (_, slice) => wakeOwner(slice)?.endpoints.changed(),
+    onEvent: (_, slice) => {
+      wakeOwner(slice)?.endpoints.changed();
+      oldAliases?.lookAt(slice);
+    },
     onRestart: restarted("EndpointSlice"),
   });
   const proxies = watchProxies({
@@ -264,7 +266,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         failedCreate,
         pools,
         checkOtherControllers: options.checkOtherControllers,
-        resolvesTo: options.resolvesTo,
         ...shared,
         handlersNamespace: options.namespace,
         handlersFor,
@@ -310,7 +311,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     options.growDeployments === true
       ? watchGrowth({ kube, reporter, log, leading, workloads, pods: () => pods.items().values() })
       : undefined;
-  const isComplete = ({ metadata }: Service | EndpointSlice): boolean =>
+  const isComplete = ({ metadata }: Service): boolean =>
     memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]);
   const abandoned = watchAbandoned({
     kube,
@@ -319,8 +320,16 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     leading,
     services: () => [...services.items().values()].filter(isComplete),
     pods: () => pods.items().values(),
-    slices: () => [...slices.items().values()].filter(isComplete),
     budgetsOf: (namespace) => namespaceBudgets.forGroupIn(namespace),
+  });
+  oldAliases = new OldAliases({
+    kube,
+    reporter,
+    log,
+    leading,
+    slices: () => slices.items().values(),
+    servicesOf: watches.indexes.servicesOf,
+    podsOf: watches.indexes.podsOf,
   });
   metrics.handlersRunning.set(1);
   options.onReady?.();
@@ -341,6 +350,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       if (state !== "unknown") states.set(state, (states.get(state) ?? 0) + 1);
     }
     namespaceBudgets.review(withGroups);
+    oldAliases?.lookAtAll();
     metrics.groups.reset();
     for (const [state, count] of states) metrics.groups.set({ state }, count);
   }, 5000);

@@ -188,8 +188,7 @@ rules:
     resources:
       - endpointslices
     verbs:
-      - create
-      - patch
+      - delete
   - apiGroups:
       - ""
     resources:
@@ -489,6 +488,12 @@ rules:
     resources:
       - deployments
       - statefulsets
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resources:
+      - services
     verbs:
       - get
   - apiGroups:
@@ -1271,8 +1276,7 @@ spec:
         resources:
           - endpointslices
         operations:
-          - CREATE
-          - UPDATE
+          - DELETE
       - apiGroups:
           - apps
         apiVersions:
@@ -1319,6 +1323,7 @@ spec:
           - services
           - secrets
           - pods/status
+          - pods/eviction
           - persistentvolumeclaims
         operations:
           - CREATE
@@ -1363,8 +1368,10 @@ spec:
       expression: "variables.annotations.size() + variables.oldAnnotations.size() > 4000 ? ['(over 2000 annotations)'] : variables.annotations.filter(key, !(key in variables.oldAnnotations) || variables.annotations[key] != variables.oldAnnotations[key]) + variables.oldAnnotations.filter(key, !(key in variables.annotations))"
     - name: allowedKeys
       expression: "namespaceObject == null || !has(namespaceObject.metadata.annotations) || !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] : namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())"
+    - name: isEviction
+      expression: request.resource.resource == 'pods' && request.subResource == 'eviction'
     - name: ownLabels
-      expression: "request.resource.resource == 'pods' ? ['redis-ha.io/role'] : oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ? ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] : request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []"
+      expression: "variables.isEviction ? ['app.kubernetes.io/managed-by'] : request.resource.resource == 'pods' ? ['redis-ha.io/role'] : oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ? ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] : request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []"
     - name: ownAnnotations
       expression: "request.resource.resource == 'pods' ? ['redis-ha.io/sentinel-slot', 'redis-ha.io/claim-granted', 'controller.kubernetes.io/pod-deletion-cost'] : request.resource.resource == 'persistentvolumeclaims' ? ['redis-ha.io/pool'] : request.resource.resource == 'services' ? ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master', 'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried', 'redis-ha.io/tuning', 'redis-ha.io/pod-hostname', 'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []"
     - name: foreignKeys
@@ -1387,13 +1394,16 @@ spec:
     - expression: request.resource.resource != 'services' || !(request.namespace == 'default' && request.name == 'kubernetes') && (object.spec.?externalIPs.orValue([]) == [] || oldObject != null && object.spec.?externalIPs == oldObject.spec.?externalIPs)
       reason: Forbidden
       message: The handlers of redis-ha cannot change the externalIPs of a Service, or the Service of the Kubernetes API.
-    - expression: request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
+    - expression: request.resource.resource != 'pods' || variables.isEviction || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
       message: The handlers of redis-ha can change only pods of groups.
+    - expression: "!variables.isEviction || variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'"
+      reason: Forbidden
+      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
     - expression: "request.resource.resource != 'persistentvolumeclaims' || object.metadata.name.matches('-[1-9][0-9]?-redis-ha$') && 'redis-ha.io/cluster' in variables.labels && (oldObject == null ? !['volumeName', 'selector', 'dataSource', 'dataSourceRef'].exists(field, field in dyn(object).spec) : dyn(object).spec.?volumeName == dyn(oldObject).spec.?volumeName)"
       reason: Forbidden
       message: The handlers of redis-ha can write only the claims of groups, and only for new, empty volumes.
-    - expression: request.resource.resource != 'pods' || dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end'])) == dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end']))
+    - expression: request.resource.resource != 'pods' || variables.isEviction || dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end'])) == dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end']))
       reason: Forbidden
       message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync or redis-ha.io/given-up or redis-ha.io/may-end.
     - expression: "request.resource.resource != 'secrets' || object.metadata.name.matches(oldObject == null ? '-redis-ha(-key|-system|-copy)?$' : '-redis-ha-copy$')"
@@ -1468,55 +1478,6 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: redis-ha-own-label
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups:
-          - ""
-        apiVersions:
-          - v1
-        resources:
-          - pods/eviction
-        operations:
-          - CREATE
-      - apiGroups:
-          - discovery.k8s.io
-        apiVersions:
-          - v1
-        resources:
-          - endpointslices
-        operations:
-          - CREATE
-          - UPDATE
-  matchConditions:
-    - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
-  validations:
-    - expression: request.resource.resource != 'pods' || object.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
-      reason: Forbidden
-      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
-    - expression: request.resource.resource != 'endpointslices' || object.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
-      reason: Forbidden
-      message: The handlers of redis-ha can write only their own EndpointSlices.
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: redis-ha-own-label
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  policyName: redis-ha-own-label
-  validationActions:
-    - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
   name: redis-ha-evictions
   labels:
     app.kubernetes.io/name: redis-ha
@@ -1571,13 +1532,7 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   failurePolicy: Fail
-  paramKind:
-    apiVersion: v1
-    kind: Service
   matchConstraints:
-    objectSelector:
-      matchLabels:
-        endpointslice.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups:
           - discovery.k8s.io
@@ -1586,36 +1541,14 @@ spec:
         resources:
           - endpointslices
         operations:
-          - CREATE
-          - UPDATE
+          - DELETE
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
-  variables:
-    - name: service
-      expression: object.metadata.labels['kubernetes.io/service-name']
-    - name: isEmpty
-      expression: "!has(object.endpoints) || dyn(object.endpoints) == null || object.endpoints.size() == 0"
-    - name: isOfGroup
-      expression: params.metadata.?labels[?'redis-ha.io/cluster'] == optional.of(object.metadata.labels['redis-ha.io/cluster'])
-    - name: allowedKeys
-      expression: dyn(namespaceObject).metadata.?annotations[?'redis-ha.io/allowed-keys'].orValue('').split(',').map(key, key.trim())
   validations:
-    - expression: "object.metadata.name == variables.service + '-redis-ha' && 'service.kubernetes.io/headless' in object.metadata.labels && (oldObject == null ? object : oldObject).metadata.labels['endpointslice.kubernetes.io/managed-by'] == 'redis-ha' && !has(object.metadata.finalizers) && object.metadata.ownerReferences.size() == 1 && object.metadata.ownerReferences[0].apiVersion == 'v1' && object.metadata.ownerReferences[0].kind == 'Service'"
+    - expression: oldObject.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
       reason: Forbidden
-      message: The handlers of redis-ha can write only their own EndpointSlices, which a Service owns.
-    - expression: object.metadata.labels.size() + object.metadata.?annotations.orValue({}).size() <= 100 && object.metadata.?annotations.orValue({}).all(key, key in variables.allowedKeys) && object.metadata.labels.all(key, key in variables.allowedKeys || key in ['kubernetes.io/service-name', 'redis-ha.io/cluster', 'endpointslice.kubernetes.io/managed-by', 'service.kubernetes.io/headless'])
-      reason: Forbidden
-      message: The handlers of redis-ha cannot write the labels or annotations of other programs. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.
-    - expression: variables.isEmpty || params.metadata.name != variables.service || variables.isOfGroup && params.spec.?clusterIP.orValue('') == 'None'
-      reason: Forbidden
-      message: The handlers of redis-ha can give an address only to a headless Service of a group.
-    - expression: variables.isEmpty || params.metadata.name != object.metadata.ownerReferences[0].name || variables.isOfGroup && object.endpoints[0].addresses[0] == params.spec.?clusterIP.orValue('')
-      reason: Forbidden
-      message: An EndpointSlice of redis-ha can have only the cluster IP of a Service of the same group.
-    - expression: variables.isEmpty || object.addressType != 'FQDN' && object.endpoints.size() == 1 && object.endpoints[0].addresses.size() == 1 && object.endpoints[0].addresses[0].matches('^((10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|198[.]1[89]|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])|34[.]118[.]2(2[4-9]|3[0-9]))[.]|f[cd][0-9a-f]{2}:)')
-      reason: Forbidden
-      message: An EndpointSlice of redis-ha can have only one address, from a private range.
+      message: The handlers of redis-ha can delete only their own EndpointSlices.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -1627,9 +1560,6 @@ spec:
   policyName: redis-ha-aliases
   validationActions:
     - Deny
-  paramRef:
-    parameterNotFoundAction: Deny
-    selector: {}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

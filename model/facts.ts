@@ -34,6 +34,8 @@ export interface PodFact extends ServerMemory {
   readonly name: string;
   readonly uid: string;
   readonly labels?: Readonly<Record<string, string>>;
+  /** `spec.hostname` */
+  readonly hostname?: string;
   readonly ip: string | undefined;
   readonly port: number;
   /** names of the container ports whose number is `port`; a Service may refer to the port by name */

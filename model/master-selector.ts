@@ -18,7 +18,10 @@ const OF_ONE_POD = /(^|\/)(pod-name|pod-index|pod-template-hash|controller-revis
  * The part of the user's own selector that stays while this pod is the master. On EKS, an egress rule reaches a
  * ClusterIP only if it matches the Service's selector (amazon-network-policy-controller-k8s, resolvers/endpoints.go).
  */
-export const ownKeys = ({ originalSelector = {} }: ServiceFact, { labels = {} }: PodFact): Labels =>
+export const ownKeys = (
+  { originalSelector = {} }: Pick<ServiceFact, "originalSelector">,
+  { labels = {} }: { readonly labels?: Labels | undefined },
+): Labels =>
   Object.fromEntries(
     Object.entries(originalSelector).filter(
       ([key, value]) => labels[key] === value && !key.startsWith(PREFIX) && !OF_ONE_POD.test(key),

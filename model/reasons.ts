@@ -32,6 +32,7 @@ export const REASON = {
   ServiceRepaired: "ServiceRepaired",
   ServiceUnusable: "ServiceUnusable",
   ServiceHeadless: "ServiceHeadless",
+  AliasDeleted: "AliasDeleted",
   WritesAtReplica: "WritesAtReplica",
   HaltedServiceMissing: "HaltedServiceMissing",
   HaltedInvalidSettings: "HaltedInvalidSettings",

@@ -9,7 +9,6 @@ import type { GroupView } from "../../handlers/group/loop.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
 import { withOwnBindings } from "../../handlers/owned/own-bindings.ts";
 import { readPool, withClasses } from "../../handlers/pool/claims.ts";
-import { resolvesInCluster } from "../../handlers/service/cluster-dns.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
 import { connectKube, type Kube } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
@@ -100,7 +99,6 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
       rebalance: flags.rebalance,
       growDeployments: true,
       checkOtherControllers: true,
-      resolvesTo: resolvesInCluster,
       kube: withOwnBindings(kube, namespace, handlersAccount(handlersFor)),
     });
   };
@@ -169,6 +167,7 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
       kube.get(resource === "deployments" ? PATH.deployments(inNamespace, name) : PATH.statefulSets(inNamespace, name), {
         timeoutMs: READ_WORKLOAD_MS,
       }),
+    readService: (inNamespace, name) => kube.get(PATH.services(inNamespace, name), { timeoutMs: READ_WORKLOAD_MS }),
     readPool: (inNamespace, original) =>
       readPool(kube, inNamespace, original, { timeoutMs: READ_WORKLOAD_MS })
         .then((pool) => withClasses(kube, pool, { timeoutMs: READ_WORKLOAD_MS }))

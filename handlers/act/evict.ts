@@ -16,7 +16,7 @@ export function requestEviction(
   return kube.create(PATH.pods(namespace, name, "eviction"), {
     apiVersion: "policy/v1",
     kind: "Eviction",
-    // The admission policy redis-ha-own-label demands this label of the handlers.
+    // The admission policy redis-ha-handlers-objects demands this label of the handlers.
     metadata: { namespace, name, labels: { [LABEL.managedBy]: MANAGED_BY } },
     deleteOptions: { preconditions: { uid, resourceVersion }, ...options },
   });

@@ -10,7 +10,6 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { emptyAlias, needsAlias } from "../service/alias-slice.ts";
 import { serviceFact } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
@@ -74,7 +73,6 @@ export async function giveFollowerBack(kube: Kube, service: Service): Promise<vo
   const { namespace = "", name = "" } = service.metadata ?? {};
   const patch = givenBack(service, originalServiceOf(service));
   await disownGivenBack(kube, await kube.mergePatch<Service>(PATH.services(namespace, name), patch));
-  if (needsAlias(service)) await emptyAlias(kube, namespace, name);
 }
 
 /** The state of a Service before redis-ha took it over. `selector` is undefined if redis-ha created the Service. */

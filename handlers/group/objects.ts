@@ -8,7 +8,7 @@ import type { GroupSettings } from "../../model/settings.ts";
 import { messageOf } from "../act/context.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
-import { FurtherServices, masterServers } from "../owned/further-services.ts";
+import { FurtherServices } from "../owned/further-services.ts";
 import { trafficChanges } from "../owned/group-traffic.ts";
 import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
@@ -145,7 +145,7 @@ export class GroupObjects {
       // over the master Service again after giving it back.
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
-        await this.#services.ensure(pods, settings, masterServers(before));
+        await this.#services.ensure(pods, settings);
         this.#furtherServices.look(before);
         this.#misplacedRequests.start(
           () => answerMisplacedRequests(this.#options, this.#notifier),

@@ -21,7 +21,6 @@ import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Pools } from "../pool/pools.ts";
 import type { AddressState } from "../redis/address-owner.ts";
-import type { ResolvesTo } from "../service/cluster-dns.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Rival } from "../watch/rivals.ts";
@@ -93,8 +92,6 @@ export interface GroupOptions {
   readonly handlersFor?: string | undefined;
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
-  /** absent: DNS is not asked */
-  readonly resolvesTo?: ResolvesTo | undefined;
   readonly pools?: Pools;
   /** whether to find out who has scaled the group down, and who replicates from it */
   readonly checkOtherControllers?: boolean | undefined;

@@ -10,7 +10,7 @@ import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
-import type { Deployment, EndpointSlice, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { steadyNow } from "../../model/clock.ts";
@@ -28,7 +28,6 @@ import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { readPool, recordReturn } from "../pool/claims.ts";
 import { type AddressOwner, listedOwner } from "../redis/address-owner.ts";
 import { passwordsOn } from "../secrets/kept-passwords.ts";
-import { aliasedService, emptyAlias, needsAlias } from "../service/alias-slice.ts";
 import { masterRecord } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
 import { hasNoSandbox } from "../watch/address-state.ts";
@@ -43,7 +42,6 @@ export interface AbandonedOptions {
   /** the Services with the group label, and the injected pods, from the watches */
   readonly services: () => Iterable<Service>;
   readonly pods: () => Iterable<Pod>;
-  readonly slices?: () => Iterable<EndpointSlice>;
   readonly budgetsOf: (namespace: string) => Budgets;
   /** the pause between two checks; default 5 s */
   readonly everyMs?: number;
@@ -173,23 +171,6 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
         for (const service of services) await look(service, now);
       }),
     );
-    await emptyStaleAliases();
-  }
-
-  /** Ends the aliases of Services that no longer follow a master, for example because the user has created them anew. */
-  async function emptyStaleAliases(): Promise<void> {
-    const inUse = new Set(
-      [...options.services()].filter(needsAlias).map(({ metadata }) => `${metadata?.namespace}/${metadata?.name}`),
-    );
-    const stale = [...(options.slices?.() ?? [])].flatMap((slice) => {
-      const [namespace = "", service] = [slice.metadata?.namespace, aliasedService(slice)];
-      return service === undefined || inUse.has(`${namespace}/${service}`) ? [] : [{ namespace, service }];
-    });
-    // One for each namespace in a round, so that a tenant with many delays no other.
-    for (const { namespace, service } of new Map(stale.map((one) => [one.namespace, one])).values())
-      await emptyAlias(kube, namespace, service).catch((err: unknown) =>
-        log.warn({ err, service }, "an alias could not be emptied"),
-      );
   }
 
   async function look(service: Service, now: number): Promise<void> {
@@ -282,7 +263,6 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     // for example because the group has pods and a master again.
     const patch = givenBack(service, originalServiceOf(service), selector);
     await disownGivenBack(kube, await kube.mergePatch<Service>(PATH.services(namespace, name), patch));
-    if (needsAlias(service)) await emptyAlias(kube, namespace, name);
     const pods = listed(outsiders.map(({ name = "" }) => name));
     options.reporter.report({
       reason: REASON.ServiceGivenBack,

@@ -7,9 +7,9 @@ import type { ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 
 export interface OwnedChange {
-  readonly kind: "Service" | "PodDisruptionBudget" | "NetworkPolicy" | "EndpointSlice";
+  readonly kind: "Service" | "PodDisruptionBudget" | "NetworkPolicy";
   readonly name: string;
-  readonly write: SpecWrite | PatchWrite | ContentWrite | { readonly operations: readonly PatchOperation[] };
+  readonly write: SpecWrite | PatchWrite | { readonly operations: readonly PatchOperation[] };
   readonly pace: Pace;
   /** debounce: write the change only after it has been needed for this many ms; absent: write at once */
   readonly steadyMs?: number;
@@ -26,12 +26,6 @@ export interface SpecWrite {
   readonly version: string | undefined;
   /** the master Service, for the ownerReference: deleting the Service also deletes the object */
   readonly owner: ServiceFact | undefined;
-}
-
-/** For an object without a spec. It is created with this content, or gets it as a merge patch. */
-export interface ContentWrite {
-  readonly content: object;
-  readonly exists: boolean;
 }
 
 /** A merge patch. All other fields stay: people and other programs may have set them. */

@@ -9,12 +9,12 @@ import type { Pod, Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, LEADS_TO, MARK, masterServiceName } from "../../model/names.ts";
+import { hostnameIn } from "../../model/pod-hostname.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { isHeadless } from "../service/alias-slice.ts";
-import { listsPort, selectsWorkload } from "./master-service.ts";
-import { hostnameIn, readPlainNames } from "./plain-names.ts";
+import { isHeadless, listsPort, selectsWorkload } from "./master-service.ts";
+import { readPlainNames } from "./plain-names.ts";
 import { takeOver } from "./take-over.ts";
 
 /** How long the result of a search is used, while the group still has no master Service. */
@@ -101,27 +101,31 @@ export class ExistingService {
       selectsWorkload({ service, byAnnotation: true, pods, selectsGroup: source.selectsPod });
     const services = await listTrimmed(kube, PATH.services(group.namespace), { labelSelector: `!${LABEL.cluster}` }, isCandidate);
     if (services.some(({ metadata }) => metadata?.name === byDefault)) return undefined;
-    const [best] = rankServices(services, group.cluster, pods);
+    const ranked = rankServices(services, group.cluster, pods);
+    const [best] = ranked;
     if (best === undefined || (await selectsOthers(this.#options, best, pods))) return undefined;
-    const name = best.metadata?.name ?? "";
-    return isHeadless(best) && (await this.#willFollow(name, pods)) ? undefined : name;
+    const following = await this.#takeHeadless(best, ranked.filter(isHeadless), pods);
+    return following === best ? undefined : best.metadata?.name;
   }
 
   /**
-   * The headless Service of a single Redis follows the default master Service, whose cluster IP it needs. It is taken now,
-   * so that the adoption waits if its owner must consent first.
+   * Lets a headless Service of a single Redis follow the master already now, and returns it. If it is the best Service, the
+   * group gets a master Service with a cluster IP beside it, and the adoption waits if its owner must consent first. If it
+   * gives the plain pod its name, the pod that copies must be kept out of it (followers.ts).
    */
-  async #willFollow(name: string, pods: readonly PodFact[]): Promise<boolean> {
+  async #takeHeadless(best: Service, headless: readonly Service[], pods: readonly PodFact[]): Promise<Service | undefined> {
+    if (headless.length === 0) return undefined;
     const { kube, group, source } = this.#options;
-    const names = await readPlainNames(
-      this.#options,
-      pods.find((pod) => wasAdopted([pod])),
-    );
-    if (!names.wasAlone) return false;
+    const adopted = pods.find((pod) => wasAdopted([pod]));
+    const names = await readPlainNames(this.#options, adopted);
+    const service = isHeadless(best) ? best : headless.find(({ metadata }) => metadata?.name === names.service);
+    if (!names.wasAlone || service === undefined) return undefined;
+    if (service !== best && (await selectsOthers(this.#options, service, pods))) return undefined;
+    const name = service.metadata?.name ?? "";
     const request = { name, byAnnotation: true, pods, selectsGroup: source.selectsPod, former: undefined };
     const result = await takeOver(kube, group, { ...request, follows: true, podHostname: hostnameIn(name, names) });
     // After a conflict, further-services.ts takes it.
-    return result === "taken" || result === "retry";
+    return result === "taken" || result === "retry" ? service : undefined;
   }
 }
 

@@ -6,18 +6,19 @@
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import { BackgroundTask } from "../../model/background-task.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, LEADS_TO, MARK, replicasServiceName, TLS_PORT } from "../../model/names.ts";
+import { hostnameIn, type PlainNames, UNKNOWN_NAMES } from "../../model/pod-hostname.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import { giveFollowerBack } from "../act/give-back.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { isHeadless } from "../service/alias-slice.ts";
 import { isForReading, keepsAllPods, selectsOthers } from "./existing-service.ts";
-import { leadsToPort, listsPort, selectsWorkload } from "./master-service.ts";
-import { hostnameIn, type PlainNames, readPlainNames, UNKNOWN_NAMES } from "./plain-names.ts";
+import { isHeadless, leadsToPort, listsPort, selectsWorkload } from "./master-service.ts";
+import { readPlainNames } from "./plain-names.ts";
 import { type TakeOverResult, takeOver } from "./take-over.ts";
 
 /** Only so soon after the first master. A Service that appears later was made for the group as it is. */
@@ -72,6 +73,14 @@ function hasOpenRequest(service: Service): boolean {
   return asksForMaster(service) && service.spec?.selector?.[LABEL.cluster] === undefined;
 }
 
+function givenBackMessage({ metadata }: Service, master: PodFact | undefined): string {
+  const { name, namespace = "", annotations = {} } = metadata ?? {};
+  const what = `Service ${name} has its own selector again, as ${LEADS_TO.key} asks`;
+  const hostname = annotations[MARK.podHostname];
+  if (hostname === undefined || master?.workload?.kind !== "statefulset") return what;
+  return `${what}. The running pods still share the host name ${hostname}. ${ADVICE.renamePods({ namespace, ...master.workload }).text}`;
+}
+
 export class FurtherServices {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
@@ -111,10 +120,7 @@ export class FurtherServices {
     const work = async (): Promise<void> => {
       for (const service of open.filter(keepsAllPods)) {
         await giveFollowerBack(kube, service);
-        this.#notifier.report(
-          REASON.ServiceGivenBack,
-          `Service ${service.metadata?.name} has its own selector again, as ${LEADS_TO.key} asks`,
-        );
+        this.#notifier.report(REASON.ServiceGivenBack, givenBackMessage(service, servers[0]));
       }
       await this.#takeEach(open.filter(asksForMaster), servers);
     };

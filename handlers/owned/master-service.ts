@@ -118,6 +118,8 @@ export function awaitsConsent(asked: Asked): boolean {
   return leadsToPort(service, pods) && selector.some(([key, value]) => selectsGroup({ [key]: value }));
 }
 
+export const isHeadless = ({ spec }: Service): boolean => spec?.clusterIP === "None";
+
 /** Whether a port of the Service targets the group's Redis. True for a headless Service, which maps no ports. */
 export function leadsToPort({ spec }: Service, pods: readonly PodFact[]): boolean {
   if (spec?.clusterIP === "None") return true;

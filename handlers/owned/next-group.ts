@@ -1,7 +1,7 @@
 /** Passes a user's Service on to the group that its workload has joined. Pure. */
 import { selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
-import { selectorPatch } from "../../model/master-selector.ts";
+import { ownKeys, selectorPatch } from "../../model/master-selector.ts";
 import { ANNOTATION, LABEL, MARK, masterServiceName, REQUEST } from "../../model/names.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { originalServiceOf } from "../act/give-back.ts";
@@ -45,11 +45,10 @@ export function nextGroupOf(service: Service, pods: readonly Pod[], services: re
     ...recordAnnotations(routed),
     ...(!isNamed && { [MARK.follows]: "true" }),
   };
-  const selector = selectorPatch(
-    cluster,
-    routed?.spec?.selector?.[LABEL.instance] ?? NO_MASTER_YET,
-    service.spec?.selector ?? {},
-  );
+  const instance = routed?.spec?.selector?.[LABEL.instance] ?? NO_MASTER_YET;
+  const master = pods.find(({ metadata }) => metadata?.labels?.[LABEL.instance] === instance);
+  const kept = ownKeys({ originalSelector: matchLabels }, { labels: master?.metadata?.labels ?? matchLabels });
+  const selector = selectorPatch(cluster, instance, service.spec?.selector ?? {}, kept);
   return {
     cluster,
     patch: { metadata: { resourceVersion, labels: { [LABEL.cluster]: cluster }, annotations }, spec: { selector } },

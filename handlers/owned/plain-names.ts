@@ -4,34 +4,8 @@ import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { StatefulSet } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { ADOPTED } from "../../model/names.ts";
+import { type PlainNames, plainNamesOf, UNKNOWN_NAMES } from "../../model/pod-hostname.ts";
 import type { GroupOptions } from "../group/source.ts";
-
-export interface PlainNames {
-  /** the adopted Redis had no replicas, so no client depends on a name that leads to one */
-  readonly wasAlone: boolean;
-  /** the first pod has the name HOSTNAME.SERVICE */
-  readonly hostname?: string | undefined;
-  readonly service?: string | undefined;
-}
-
-export const UNKNOWN_NAMES: PlainNames = { wasAlone: false };
-
-export const hostnameIn = (name: string, { hostname, service }: PlainNames): string | undefined =>
-  name === service ? hostname : undefined;
-
-/** Pure. A Deployment has the same fields as a StatefulSet, as far as it has them. */
-export function plainNamesOf({ kind, metadata, spec }: StatefulSet, isCopy: boolean): PlainNames {
-  const podsForAdoption = Number(/"pods":(\d+)/.exec(metadata?.annotations?.[ADOPTED] ?? "")?.[1]);
-  const { hostname, subdomain } = spec?.template.spec ?? {};
-  if (kind !== "StatefulSet") return { wasAlone: podsForAdoption === 1, hostname, service: subdomain };
-  return {
-    // A StatefulSet gets one more pod for the copy.
-    wasAlone: podsForAdoption <= (isCopy ? 2 : 1),
-    hostname: `${metadata?.name}-${spec?.ordinals?.start ?? 0}`,
-    service: spec?.serviceName,
-  };
-}
 
 export async function readPlainNames({ kube, group }: GroupOptions, pod: PodFact | undefined): Promise<PlainNames> {
   if (pod?.workload === undefined) return UNKNOWN_NAMES;

@@ -5,7 +5,6 @@
  */
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { selectorPatch } from "../../model/master-selector.ts";
 import { LABEL, MARK, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
@@ -14,28 +13,22 @@ import { selectorManager } from "../service/selector-manager.ts";
 import { disownSpec } from "../service/spec-ownership.ts";
 import { MAX_IN_SERVICE } from "../watch/used-fields.ts";
 import type { OwnedChange, Pace } from "./change.ts";
-import { NO_MASTER_YET, type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
+import { followerPatch } from "./followers.ts";
+import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The maximum number of former master Services to change in one round. A tenant can create thousands of them. */
-export const MAX_FORMER = 8;
-
-/** No pod has this instance label. A headless Service selects it while its address comes from an alias (headless-names.ts). */
-export const BY_ALIAS = "by-alias";
+const MAX_FORMER = 8;
 
 /** Whether the selector is so large that the watch cache may have truncated it. Such a selector is not repaired. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MAX_IN_SERVICE;
 
-/**
- * The changes that the Services of a group need.
- * @param byAlias the names of the Services that are to select no pod
- */
+/** The changes that the Services of a group need. */
 export function serviceRepairs(
   source: Pick<GroupSource, "service" | "masterServiceName" | "formerMasterServices">,
   pods: readonly PodFact[],
   settings: GroupSettings,
-  byAlias: readonly string[] = [],
 ): OwnedChange[] {
   const master = source.service(source.masterServiceName());
   const serving = pods.find(({ instance }) => instance === master?.spec?.selector?.[LABEL.instance]);
@@ -45,7 +38,7 @@ export function serviceRepairs(
   return [
     ...[specs.replicas, specs.sentinel].map((wanted) => repair(source.service(wanted.name), wanted, true)),
     takenOver ? undefined : repair(master, specs.master, false),
-    ...follow(master, settings.cluster, source.formerMasterServices, byAlias),
+    ...follow(master, settings.cluster, source.formerMasterServices(), pods),
   ].filter((change) => change !== undefined);
 }
 
@@ -74,29 +67,16 @@ export function ownershipChanges(
 function follow(
   master: Service | undefined,
   cluster: string,
-  formerMasterServices: () => readonly Service[],
-  byAlias: readonly string[],
+  followers: readonly Service[],
+  pods: readonly PodFact[],
 ): OwnedChange[] {
-  const record = master?.metadata?.annotations?.[MARK.master];
-  if (record === undefined) return [];
-  const instance = master?.spec?.selector?.[LABEL.instance];
-  // Until the first master is confirmed, a follower's clients still need the plain Redis.
-  if (instance === undefined || instance === NO_MASTER_YET) return [];
-  // The webhook accepts only a selector that agrees with the record on the same Service.
-  const ofAlias = { instance: BY_ALIAS, record: record.replace(`"instance":"${instance}"`, `"instance":"${BY_ALIAS}"`) };
-  const isCurrent = ({ metadata, spec }: Service): boolean =>
-    byAlias.includes(metadata?.name ?? "")
-      ? spec?.selector?.[LABEL.instance] === BY_ALIAS && metadata?.annotations?.[MARK.master] === ofAlias.record
-      : spec?.selector?.[LABEL.instance] === instance;
-  return formerMasterServices()
-    .filter((service) => !isCurrent(service) && !hasHugeSelector(service))
-    .slice(0, MAX_FORMER)
-    .map(({ metadata: { name = "", resourceVersion } = {}, spec }) => {
-      const wanted = byAlias.includes(name) ? ofAlias : { instance, record };
-      const selector = selectorPatch(cluster, wanted.instance, spec?.selector ?? {});
-      const patch = { metadata: { resourceVersion, annotations: { [MARK.master]: wanted.record } }, spec: { selector } };
-      return { kind: "Service", name, write: { patch }, pace: PACE };
-    });
+  const changes: OwnedChange[] = [];
+  for (const follower of followers) {
+    const patch = hasHugeSelector(follower) ? undefined : followerPatch(follower, master, cluster, pods);
+    if (patch !== undefined) changes.push({ kind: "Service", name: follower.metadata?.name ?? "", write: { patch }, pace: PACE });
+    if (changes.length >= MAX_FORMER) break;
+  }
+  return changes;
 }
 
 /** @param withSelector if false, the selector and publishNotReadyAddresses are left to the policy `route` */

@@ -9,9 +9,10 @@ import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { aliasName } from "../service/alias.ts";
 import { ExistingService, isSecondName } from "./existing-service.ts";
-import { HeadlessNames } from "./headless-names.ts";
 import { masterServiceNames, unusable, yieldsTo } from "./master-service.ts";
+import { missingHostnameNotice } from "./missing-hostname.ts";
 import { Reconciler } from "./reconcile.ts";
 import { ownershipChanges, serviceRepairs } from "./service-repairs.ts";
 import { type ServiceSpec, serviceSpecs } from "./service-specs.ts";
@@ -39,18 +40,17 @@ export class GroupServices {
   /** by name of a Service other than the master Service */
   readonly #retries = new Map<string, BackOff>();
   readonly #existing: ExistingService;
-  readonly #headless: HeadlessNames;
   readonly #repairs: Reconciler;
   readonly #ownership: Reconciler;
   #halted: Notice | undefined;
   /** a Service that was taken over and is not reported yet */
   #takenOver: string | undefined;
+  #lacksHostname = false;
 
   constructor(options: GroupOptions, notifier: GroupNotifier) {
     this.#options = options;
     this.#notifier = notifier;
     this.#existing = new ExistingService(options);
-    this.#headless = new HeadlessNames(options, notifier);
     this.#repairs = new Reconciler(options, notifier);
     this.#ownership = new Reconciler(options, notifier);
   }
@@ -66,9 +66,8 @@ export class GroupServices {
   /**
    * Creates missing Services and repairs changed ones. Call it only on the leader. Rejects if the API server does not
    * answer.
-   * @param servers the master's pod, once for each port of its server
    */
-  async ensure(pods: Pods, settings: GroupSettings, servers: Pods = []): Promise<void> {
+  async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
     const { source } = this.#options;
     const { master, replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);
     const created = [
@@ -79,8 +78,19 @@ export class GroupServices {
     ].filter((name) => name !== undefined);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);
-    this.#repairs.keep(serviceRepairs(source, pods, settings, this.#headless.keep(servers)));
+    this.#repairs.keep(serviceRepairs(source, pods, settings));
+    this.#checkHostnames(pods);
     this.#ownership.keep(ownershipChanges(source, settings));
+  }
+
+  /** Reports once. It is no standing Warning, because the handlers cannot see whether any client uses the name. */
+  #checkHostnames(pods: Pods): void {
+    const { source } = this.#options;
+    const hasAlias = ({ metadata }: Service): boolean => source.slice?.(aliasName(metadata?.name ?? "")) !== undefined;
+    const followers = source.formerMasterServices().filter((service) => !hasAlias(service));
+    const [notice] = followers.flatMap((service) => missingHostnameNotice(service, pods) ?? []);
+    if (notice !== undefined && !this.#lacksHostname) this.#notifier.report(notice.reason, notice.message);
+    this.#lacksHostname = notice !== undefined;
   }
 
   /** Raises a notice if redis-ha took over this Service, and its type or ports keep clients from reaching Redis. */

@@ -13,7 +13,6 @@ const API = {
   Service: { apiVersion: "v1", path: PATH.services },
   PodDisruptionBudget: { apiVersion: "policy/v1", path: PATH.podDisruptionBudgets },
   NetworkPolicy: { apiVersion: "networking.k8s.io/v1", path: PATH.networkPolicies },
-  EndpointSlice: { apiVersion: "discovery.k8s.io/v1", path: PATH.endpointSlices },
 } as const;
 
 /**
@@ -59,10 +58,6 @@ export async function writeChange(
     }
     if ("operations" in write) {
       source.learnService(await kube.jsonPatch<Service>(path, write.operations));
-      return true;
-    }
-    if ("content" in write) {
-      await (write.exists ? kube.mergePatch(path, write.content) : kube.create(API[kind].path(group.namespace), write.content));
       return true;
     }
     const { spec, version, owner } = write;

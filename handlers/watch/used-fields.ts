@@ -36,6 +36,7 @@ const POD: Fields<Pod> = {
   },
   spec: {
     nodeName: true,
+    hostname: true,
     restartPolicy: true,
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,

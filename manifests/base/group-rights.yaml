@@ -24,11 +24,10 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]
-  # A headless Service that follows the master gets the cluster IP of the master Service. handlers-policy.yaml allows no
-  # other address. Instead of deleting the EndpointSlice, redis-ha empties it.
+  # The handlers delete the EndpointSlices that release 0.4.0 wrote. handlers-policy.yaml allows no others.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [create, patch]
+    verbs: [delete]
   # The password of each group.
   - apiGroups: [""]
     resources: [secrets]

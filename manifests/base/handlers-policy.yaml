@@ -26,7 +26,7 @@ spec:
       - apiGroups: [discovery.k8s.io]
         apiVersions: [v1]
         resources: [endpointslices]
-        operations: [CREATE, UPDATE]
+        operations: [DELETE]
       - apiGroups: [apps]
         apiVersions: [v1]
         resources: [deployments/scale, deployments/status]
@@ -65,7 +65,7 @@ spec:
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
-        resources: [services, secrets, pods/status, persistentvolumeclaims]
+        resources: [services, secrets, pods/status, pods/eviction, persistentvolumeclaims]
         operations: [CREATE, UPDATE]
       - apiGroups: [networking.k8s.io, policy, rbac.authorization.k8s.io]
         apiVersions: [v1]
@@ -109,8 +109,11 @@ spec:
         namespaceObject == null || !has(namespaceObject.metadata.annotations) ||
         !('redis-ha.io/allowed-keys' in namespaceObject.metadata.annotations) ? [] :
         namespaceObject.metadata.annotations['redis-ha.io/allowed-keys'].split(',').map(key, key.trim())
+    - name: isEviction
+      expression: request.resource.resource == 'pods' && request.subResource == 'eviction'
     - name: ownLabels
       expression: >-
+        variables.isEviction ? ['app.kubernetes.io/managed-by'] :
         request.resource.resource == 'pods' ? ['redis-ha.io/role'] :
         oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ?
         ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] :
@@ -174,9 +177,14 @@ spec:
       reason: Forbidden
       message: The handlers of redis-ha cannot change the externalIPs of a Service, or the Service of the Kubernetes API.
     - expression: >-
-        request.resource.resource != 'pods' || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
+        request.resource.resource != 'pods' || variables.isEviction || 'redis-ha.io/instance' in oldObject.metadata.?labels.orValue({})
       reason: Forbidden
       message: The handlers of redis-ha can change only pods of groups.
+    # Without this label, an Eviction would escape the policy redis-ha-evictions.
+    - expression: >-
+        !variables.isEviction || variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
+      reason: Forbidden
+      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
     # A claim that names a volume or a source could reach the data of another program.
     - expression: >-
         request.resource.resource != 'persistentvolumeclaims' ||
@@ -188,7 +196,7 @@ spec:
     # Allow only changes of the conditions IN_SYNC_GATE, GIVEN_UP and MAY_END (model/names.ts). Other status fields
     # could be abused: Services use the pod's addresses, and the scheduler and quotas use its resources.
     - expression: >-
-        request.resource.resource != 'pods' ||
+        request.resource.resource != 'pods' || variables.isEviction ||
         dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 &&
         [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' ||
         field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) &&
@@ -365,53 +373,6 @@ spec:
   policyName: redis-ha-handlers-objects
   validationActions: [Deny]
 ---
-# Kubernetes evaluates a policy once for each parameter, and only then looks at its matchConditions. So the policies with
-# parameters select the requests of the handlers by a label, and this one keeps the handlers from omitting that label.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: redis-ha-own-label
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        resources: [pods/eviction]
-        operations: [CREATE]
-      - apiGroups: [discovery.k8s.io]
-        apiVersions: [v1]
-        resources: [endpointslices]
-        operations: [CREATE, UPDATE]
-  matchConditions:
-    - name: is-the-account-of-the-handlers
-      expression: >-
-        request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' ||
-        request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
-  validations:
-    - expression: >-
-        request.resource.resource != 'pods' ||
-        object.metadata.?labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
-      reason: Forbidden
-      message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
-    - expression: >-
-        request.resource.resource != 'endpointslices' ||
-        object.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
-      reason: Forbidden
-      message: The handlers of redis-ha can write only their own EndpointSlices.
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: redis-ha-own-label
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  policyName: redis-ha-own-label
-  validationActions: [Deny]
----
 # The handlers may evict only pods of groups. An Eviction does not show its pod's labels. So the binding passes each
 # pod of the namespace that is in no group, and the policy refuses its name.
 apiVersion: admissionregistration.k8s.io/v1
@@ -426,6 +387,8 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
+    # Kubernetes evaluates a policy once for each parameter, and only then looks at its matchConditions. Without this
+    # selector, anybody's eviction would take longer with each pod of the namespace.
     objectSelector:
       matchLabels:
         app.kubernetes.io/managed-by: redis-ha
@@ -460,8 +423,8 @@ spec:
         - key: redis-ha.io/instance
           operator: DoesNotExist
 ---
-# The handlers may write an EndpointSlice only to give a group's headless Service the cluster IP of another Service of that
-# group (handlers/service/alias-slice.ts). The binding passes each Service of the namespace.
+# The handlers may delete only the EndpointSlices that release 0.4.0 wrote (handlers/service/alias.ts). That release has a
+# policy of the same name, which slows down other people's requests. `kubectl apply` removes nothing, so this one must replace it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -470,68 +433,21 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   failurePolicy: Fail
-  paramKind:
-    apiVersion: v1
-    kind: Service
   matchConstraints:
-    objectSelector:
-      matchLabels:
-        endpointslice.kubernetes.io/managed-by: redis-ha
     resourceRules:
       - apiGroups: [discovery.k8s.io]
         apiVersions: [v1]
         resources: [endpointslices]
-        operations: [CREATE, UPDATE]
+        operations: [DELETE]
   matchConditions:
     - name: is-the-account-of-the-handlers
       expression: >-
         request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' ||
         request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
-  variables:
-    - name: service
-      expression: object.metadata.labels['kubernetes.io/service-name']
-    - name: isEmpty
-      expression: "!has(object.endpoints) || dyn(object.endpoints) == null || object.endpoints.size() == 0"
-    - name: isOfGroup
-      expression: params.metadata.?labels[?'redis-ha.io/cluster'] == optional.of(object.metadata.labels['redis-ha.io/cluster'])
-    - name: allowedKeys
-      expression: >-
-        dyn(namespaceObject).metadata.?annotations[?'redis-ha.io/allowed-keys'].orValue('').split(',').map(key, key.trim())
   validations:
-    # kube-proxy ignores a slice with the label service.kubernetes.io/headless.
-    - expression: >-
-        object.metadata.name == variables.service + '-redis-ha' && 'service.kubernetes.io/headless' in object.metadata.labels &&
-        (oldObject == null ? object : oldObject).metadata.labels['endpointslice.kubernetes.io/managed-by'] == 'redis-ha' &&
-        !has(object.metadata.finalizers) && object.metadata.ownerReferences.size() == 1 &&
-        object.metadata.ownerReferences[0].apiVersion == 'v1' && object.metadata.ownerReferences[0].kind == 'Service'
+    - expression: oldObject.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
       reason: Forbidden
-      message: The handlers of redis-ha can write only their own EndpointSlices, which a Service owns.
-    - expression: >-
-        object.metadata.labels.size() + object.metadata.?annotations.orValue({}).size() <= 100 &&
-        object.metadata.?annotations.orValue({}).all(key, key in variables.allowedKeys) &&
-        object.metadata.labels.all(key, key in variables.allowedKeys || key in ['kubernetes.io/service-name', 'redis-ha.io/cluster',
-        'endpointslice.kubernetes.io/managed-by', 'service.kubernetes.io/headless'])
-      reason: Forbidden
-      message: >-
-        The handlers of redis-ha cannot write the labels or annotations of other programs. If another webhook adds them,
-        list them in the annotation redis-ha.io/allowed-keys of the namespace.
-    - expression: >-
-        variables.isEmpty || params.metadata.name != variables.service ||
-        variables.isOfGroup && params.spec.?clusterIP.orValue('') == 'None'
-      reason: Forbidden
-      message: The handlers of redis-ha can give an address only to a headless Service of a group.
-    - expression: >-
-        variables.isEmpty || params.metadata.name != object.metadata.ownerReferences[0].name ||
-        variables.isOfGroup && object.endpoints[0].addresses[0] == params.spec.?clusterIP.orValue('')
-      reason: Forbidden
-      message: An EndpointSlice of redis-ha can have only the cluster IP of a Service of the same group.
-    # A policy cannot require that the owner exists. If it does not, Kubernetes deletes the slice, and until then this rule
-    # keeps clients from being sent to the internet.
-    - expression: >-
-        variables.isEmpty || object.addressType != 'FQDN' && object.endpoints.size() == 1 && object.endpoints[0].addresses.size() == 1 &&
-        object.endpoints[0].addresses[0].matches('^((10|172[.](1[6-9]|2[0-9]|3[01])|192[.]168|198[.]1[89]|100[.](6[4-9]|[7-9][0-9]|1[01][0-9]|12[0-7])|34[.]118[.]2(2[4-9]|3[0-9]))[.]|f[cd][0-9a-f]{2}:)')
-      reason: Forbidden
-      message: An EndpointSlice of redis-ha can have only one address, from a private range.
+      message: The handlers of redis-ha can delete only their own EndpointSlices.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -542,6 +458,3 @@ metadata:
 spec:
   policyName: redis-ha-aliases
   validationActions: [Deny]
-  paramRef:
-    parameterNotFoundAction: Deny
-    selector: {}

@@ -40,6 +40,9 @@ export const ON_WORKLOADS = {
     (workload: AdvisedWorkload) =>
       say`${onWorkload(workload, "rollout restart")}   (updates the injected parts; this is optional)`,
   ),
+  renamePods: change(
+    (workload: AdvisedWorkload) => say`If clients use the names of pods, run: ${onWorkload(workload, "rollout restart")}`,
+  ),
   removePromotion: change(
     (workload: AdvisedWorkload) =>
       say`${setAnnotation(workload, ANNOTATION.promotion, null)}   (without this annotation, redis-ha finds out by itself what the sentinels accept)`,

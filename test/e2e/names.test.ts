@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { stringify } from "yaml";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, LEADS_TO, REDIS_PORT } from "../../model/names.ts";
+import { ANNOTATION, LABEL, LEADS_TO, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NAMES } from "../../model/timing.ts";
 import { startDefaultClients } from "../../scripts/driver/default-clients.ts";
-import { EXAMPLES, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { EXAMPLES, type K8s } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Cell, plainWorkload } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";
@@ -70,21 +70,18 @@ test.concurrent("writes at a replica are reported, and the printed commands mend
   expect.soft(status).toMatch(/degraded.*Service cache-pods leads there/s);
   await follow(ADVICE.leadToMaster({ namespace, cluster: "cache" }, ["cache-pods"]), await printed("doctor"));
   await client.stopWriters();
+  await follow(ADVICE.renamePods({ namespace, kind: "statefulset", name: "cache" }), async () => await kubectl("get", "events"));
+  await kubectl("rollout", "status", "statefulset/cache");
+  expect(await kubectl("get", "pods", "-l", "app=cache", "-o", "jsonpath={.items[*].spec.hostname}")).toBe(
+    "cache-0 cache-0 cache-0",
+  );
   await waitUntil("writes by both names", STEP_MS, async () => {
     for (const host of ["cache-pods", "cache-0.cache-pods"]) await client.command({ host, port: REDIS_PORT }, "SET", "k", "v");
-    await kubectl("get", "endpointslice", "cache-pods-redis-ha");
   });
-
-  const podIp = await kubectl("get", "pod", "cache-0", "-o", "jsonpath={.status.podIP}");
-  const alias: object = JSON.parse(await kubectl("get", "endpointslice", "cache-pods-redis-ha", "-o", "json"));
-  const input = JSON.stringify({ ...alias, endpoints: [{ addresses: [podIp] }] });
-  const asHandlers = [`--as=system:serviceaccount:${SYSTEM}:${HANDLERS_ACCOUNT}`, "--dry-run=server"];
-  await expect(k8s.kubectl([...asHandlers, "create", "-f", "-"], { input })).rejects.toThrow(/only the cluster IP/);
 
   await kubectl("annotate", "service", "cache-pods", `${LEADS_TO.key}=${LEADS_TO.allPods}`, "--overwrite");
   await waitUntil("all pods again", STEP_MS, async () => {
     expect(await kubectl("get", "service", "cache-pods", "-o", "jsonpath={.spec.selector}")).toBe('{"app":"cache"}');
-    expect(await kubectl("get", "endpointslice", "cache-pods-redis-ha", "-o", "json")).not.toContain('"addresses"');
   });
   await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.ForeignReplica, {
     withinMs: STEP_MS,

@@ -160,8 +160,10 @@ test.concurrent.for(SHAPES.map((shape) => [shape.name, shape] as const))("%s", L
     const path = "jsonpath={.items[*].endpoints[*].addresses[*]}";
     return (await kubectl("get", "endpointslices", "-l", "kubernetes.io/service-name=cache-pods", "-o", path)).split(" ");
   };
-  const clusterIp = await kubectl("get", "service", isHeadless ? "cache-master" : "redis", "-o", "jsonpath={.spec.clusterIP}");
-  await waitUntil("the alias alone", STEP_MS, async () => expect(await addresses()).toEqual([clusterIp]));
+  await waitUntil("the master alone", STEP_MS, async () => {
+    const masters = (await plain.pods()).filter(({ metadata }) => metadata?.labels?.[LABEL.role] === "master");
+    expect(await addresses()).toEqual(masters.map(({ status }) => status?.podIP));
+  });
   if (shape.host !== undefined)
     await plain.losesNothingIn(async () => {
       expect(await commandLine(ownCluster()).run("switchover", "--yes", `${space.namespace}/cache`)).toMatchObject({ code: 0 });

@@ -36,17 +36,13 @@ function drawnTo(node: string, app: string): object {
   return { affinity: { nodeAffinity, podAffinity } };
 }
 
-test.for([
-  [{ "app.kubernetes.io/managed-by": "redis-ha" }, "only pods of groups"],
-  [{}, "must have the label"],
-])("the handlers may not evict a pod that is in no group, with the labels %j", async ([labels, why], { k8s, space }) => {
-  const { namespace } = space;
-  const metadata = { namespace, name: "client", labels };
+test("the handlers may not evict a pod that is in no group", async ({ k8s, space: { namespace } }) => {
+  const metadata = { namespace, name: "client", labels: { "app.kubernetes.io/managed-by": "redis-ha" } };
   const eviction = JSON.stringify({ apiVersion: "policy/v1", kind: "Eviction", metadata });
   const account = `--as=system:serviceaccount:${SYSTEM}:${HANDLERS_ACCOUNT}`;
   await expect(
     k8s.kubectl([account, "create", "--raw", PATH.pods(namespace, "client", "eviction"), "-f", "-"], { input: eviction }),
-  ).rejects.toThrow(why);
+  ).rejects.toThrow("only pods of groups");
 });
 
 test("a crowded group spreads, and a pod that cannot move is not evicted again and again", { timeout: 600_000 }, async ({

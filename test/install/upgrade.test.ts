@@ -19,7 +19,7 @@ import { underFault, verdict } from "../e2e/lib/fault.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
 import { emptyCluster, type OwnCluster } from "./lib/own-cluster.ts";
 
-const RELEASE = env.REDIS_HA_UPGRADE_FROM ?? "a4b42ee2";
+const RELEASE = env.REDIS_HA_UPGRADE_FROM ?? "cc20cc90";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;
 const ROLLOUT_S = 240;

@@ -1,4 +1,4 @@
-/** The HTTPS server for the admission requests of the API server. Only a scaling, a deletion or a claim makes it call that server. */
+/** The HTTPS server for the admission requests of the API server. Only a scaling, a deletion, a claim or a pod of a StatefulSet makes it call that server. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
@@ -12,6 +12,8 @@ import type { InjectConfig } from "../config.ts";
 import { asObject, type JsonObject } from "../json.ts";
 import { isPodDeletion, UNREAD, workloadOfDeleted } from "../keep-last-pod.ts";
 import type { WebhookMetrics } from "../metrics.ts";
+import { type NamesToRead, namesToRead } from "../pod/hostname.ts";
+import type { StoredNames } from "../pod/view.ts";
 import { answer, parseReview, type ReviewRequest, shortWarnings } from "../review.ts";
 import { type ScaledResource, scaledResource } from "../scale.ts";
 import { readBodies } from "./bodies.ts";
@@ -40,6 +42,8 @@ export interface WebhookOptions {
   readonly metrics: WebhookMetrics;
   /** reads the workload of a request to the subresource `scale`, or of a deleted pod; without it, such a request is not checked */
   readonly readWorkload?: (resource: ScaledResource, namespace: string, name: string) => Promise<unknown>;
+  /** reads the headless Service of a pod; without it, pods keep their own host names */
+  readonly readService?: (namespace: string, name: string) => Promise<unknown>;
   /** reads a claim and its siblings; resolves with undefined if the webhook has no right to */
   readonly readPool?: (namespace: string, original: string) => Promise<Pool | undefined>;
   /** for tests; default Math.random */
@@ -185,6 +189,24 @@ async function scaledWorkload(
   }
 }
 
+/** Never rejects: a group needs its pod more than that pod's name. The handlers report a pod that lacks it. */
+async function readNames(
+  { readService, readWorkload, logger }: WebhookOptions,
+  namespace: string,
+  toRead: NamesToRead,
+): Promise<StoredNames> {
+  const unread = (error: unknown): undefined => {
+    if (Object(error).status !== 404)
+      logger.warn({ err: error, namespace, ...toRead }, "a pod keeps its own host name, because a read failed");
+    return undefined;
+  };
+  const [service, statefulSet] = await Promise.all([
+    readService?.(namespace, toRead.service).catch(unread),
+    toRead.statefulSet === undefined ? undefined : readWorkload?.("statefulsets", namespace, toRead.statefulSet).catch(unread),
+  ]);
+  return { service, statefulSet };
+}
+
 function handle(options: WebhookOptions, request: FastifyRequest, reply: FastifyReply, scaled?: JsonObject): unknown {
   const { logger, metrics, readPool } = options;
   const started = process.hrtime.bigint();
@@ -195,23 +217,33 @@ function handle(options: WebhookOptions, request: FastifyRequest, reply: Fastify
     return reply.code(400).send({ error: review.problem });
   }
   const claim = readPool && !isPodDeletion(review) && claimToRead(review, scaled);
-  if (!claim || !review.namespace) return respond(options, review, reply, { started, scaled });
-  return readPool(review.namespace, claim).then(
-    (pool) => respond(options, review, reply, { started, scaled, pool }),
+  const toRead = review.kind.kind === "Pod" && review.operation === "CREATE" ? namesToRead(review.object) : undefined;
+  const { namespace } = review;
+  if (!namespace || (!claim && toRead === undefined)) return respond(options, review, reply, { started, scaled });
+  return Promise.all([claim ? readPool(namespace, claim) : undefined, toRead && readNames(options, namespace, toRead)]).then(
+    ([pool, names]) => respond(options, review, reply, { started, scaled, pool, names }),
     (error: unknown) => {
-      logger.warn({ err: error, namespace: review.namespace, claim }, "the claims could not be read");
+      logger.warn({ err: error, namespace, claim }, "the claims could not be read");
       return reply.code(503).send({ error: "redis-ha could not read the claims; try again" });
     },
   );
+}
+
+/** When a request began, and what was read for it. */
+interface Gathered {
+  readonly started: bigint;
+  readonly scaled: JsonObject | undefined;
+  readonly pool?: Pool | undefined;
+  readonly names?: StoredNames | undefined;
 }
 
 function respond(
   { config, logger, metrics, random, now }: WebhookOptions,
   review: ReviewRequest,
   reply: FastifyReply,
-  { started, scaled, pool }: Readonly<{ started: bigint; scaled: JsonObject | undefined; pool?: Pool | undefined }>,
+  { started, scaled, pool, names }: Gathered,
 ): unknown {
-  const admission = admit(review, { config, pool, random: random ?? Math.random, now: now ?? Date.now }, scaled);
+  const admission = admit(review, { config, pool, names, random: random ?? Math.random, now: now ?? Date.now }, scaled);
   const { outcome, subject, denied, operations } = admission;
   const warnings = shortWarnings(admission.warnings);
   const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";

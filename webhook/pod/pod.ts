@@ -8,6 +8,7 @@ import { asObject, asString, at, field, stringMap } from "../json.ts";
 import { checkArchiver, injectArchiver } from "./archiver-container.ts";
 import { injectEvictableVolumes } from "./autoscaler.ts";
 import { checkPod } from "./check.ts";
+import { injectHostname } from "./hostname.ts";
 import { injectInitContainers, injectPullSecrets } from "./init-containers.ts";
 import { NO_MEMBER, removeMembership, runsToItsEnd } from "./job-pod.ts";
 import { checkPasswordSource, passwordWarnings } from "./known-password.ts";
@@ -83,6 +84,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
     injectProbes(view, patch, warnings);
     injectPreStop(view, patch, warnings);
     injectReadinessGate(view, patch);
+    injectHostname(view, patch);
     injectClaim(view, patch);
     injectOrdinalClaim(view, patch);
   } else {

@@ -8,7 +8,6 @@ import { asObject, asString, at, covers, field, type JsonObject, named, objects,
 import { optsIn } from "./opt-in.ts";
 import type { ServerInPod } from "./password-source.ts";
 import { mountsBesideData, type SharedVolume, sharedVolumesOf, startText } from "./plain-server.ts";
-import { plainTlsOf } from "./plain-tls.ts";
 import { chooseContainer, runsSentinel } from "./server-container.ts";
 
 export interface PodTemplate {
@@ -74,13 +73,6 @@ export function withAnnotations({ json }: PodTemplate, added: StringMap, removed
   const kept = Object.entries(asObject(field(metadata, "annotations")) ?? {}).filter(([key]) => !removed.includes(key));
   const annotations = { ...Object.fromEntries(kept), ...added };
   return readTemplate({ metadata: { ...metadata, annotations }, spec: field(json, "spec") });
-}
-
-/** Whether its containers declare more than one port, or its server listens both with and without TLS. */
-export function hasSeveralPorts(template: PodTemplate): boolean {
-  const declared = objects(at(template.json, "spec", "containers")).flatMap(({ object }) => objects(field(object, "ports")));
-  const server = serverIn(template)?.container;
-  return declared.length > 1 || (server !== undefined && plainTlsOf(server, startText(server))?.plaintextPort !== undefined);
 }
 
 /** Whether two templates are equal, so that a change from one to the other replaces no pod. */

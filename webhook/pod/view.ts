@@ -5,12 +5,20 @@ import type { GroupSettings } from "../../model/settings.ts";
 import type { InjectConfig } from "../config.ts";
 import { asString, at, field, type JsonObject, named, parseAnnotation, stringMap, strings } from "../json.ts";
 
+/** A pod's headless Service and its StatefulSet, not validated. Each is undefined if it does not exist or was not read. */
+export interface StoredNames {
+  readonly service: unknown;
+  readonly statefulSet: unknown;
+}
+
 export interface InjectContext {
   /** the namespace of the request; a pod that a controller creates has no `metadata.namespace` yet */
   readonly namespace: string;
   readonly config: InjectConfig;
   /** the claims for a Deployment with one claim, or for its pod; absent: they are not known */
   readonly pool?: Pool | undefined;
+  /** the objects that decide the host name of a pod; absent: they were not read */
+  readonly names?: StoredNames | undefined;
   /** returns a number from 0 (inclusive) to 1 (exclusive), like Math.random */
   readonly random: () => number;
   /** returns the current time, in ms since 1970 */

@@ -3,7 +3,6 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, masterServiceName } from "../../model/names.ts";
 import { WARNING_LENGTH } from "../config.ts";
-import { hasSeveralPorts } from "../pod/template-reader.ts";
 import type { Adoption } from "./adoption.ts";
 import type { AdoptionWay } from "./adoption-table.ts";
 import type { RollOutPlan } from "./roll-out.ts";
@@ -37,19 +36,14 @@ export function whatWillHappen(
 }
 
 /** The webhook cannot see Services, so it promises the pod's name only where the workload shows no obstacle. */
-function namesOfStatefulSet(
-  { workload, template, settings, oldReplicas }: WorkloadChange,
-  forbidden: ReadonlySet<string>,
-): string {
+function namesOfStatefulSet({ workload, settings, oldReplicas }: WorkloadChange, forbidden: ReadonlySet<string>): string {
   const { name, firstOrdinal, serviceName } = workload;
   const service = settings.masterService ?? masterServiceName(settings.cluster);
   const use = `clients that write must use Service ${service}`;
   if (oldReplicas > 1 || forbidden.has(ANNOTATION.masterService))
     return `The names of pods will not follow the master, and a headless Service may not: ${use}`;
   if (serviceName === service) return `The name of pod ${name}-${firstOrdinal} will not follow the master: ${use}`;
-  if (hasSeveralPorts(template))
-    return `With several ports, the name of pod ${name}-${firstOrdinal} may not follow the master: ${use}`;
-  return `Its Services and the pod's DNS name will lead to the master. If a Service also selects other pods, use ${service}`;
+  return `Its Services and the pod's DNS name will lead to the master, headless names only when DNS caches expire. Service ${service} follows at once`;
 }
 
 /** The last line. Each field that the webhook overrides is named, because no setting may change silently. */

@@ -11,6 +11,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets]
     verbs: [get]
+  # The pods of a StatefulSet share a host name if its headless Service follows the master (docs/design/objects.md).
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get]
   # The webhook gives a pod of a Deployment the claim that the handlers offer (docs/design/claims.md).
   - apiGroups: [""]
     resources: [persistentvolumeclaims]

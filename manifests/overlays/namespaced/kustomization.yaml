@@ -228,20 +228,6 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-handlers-objects-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-handlers-objects-team-a}
-  - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-own-label }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-own-label-team-a}
-      - op: replace
-        path: /spec/matchConditions/0/expression
-        value: request.userInfo.username == 'system:serviceaccount:team-a:redis-ha'
-  - target: { kind: ValidatingAdmissionPolicyBinding, name: redis-ha-own-label }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-own-label-team-a}
-      - {op: replace, path: /spec/policyName, value: redis-ha-own-label-team-a}
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-evictions }
     options:
       allowNameChange: true

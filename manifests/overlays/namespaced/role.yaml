@@ -22,7 +22,7 @@ rules:
     verbs: [get, list, watch, create, patch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [list, watch, create, patch]
+    verbs: [list, watch, delete]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, patch]

@@ -1,15 +1,14 @@
 /** The rules by which the names of a plain Redis go on leading to the master. */
-import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { selectorBack } from "../../../handlers/owned/abandoned-services.ts";
+import { followerPatch } from "../../../handlers/owned/followers.ts";
 import { isForWriting } from "../../../handlers/owned/further-services.ts";
-import { HeadlessNames, planAlias } from "../../../handlers/owned/headless-names.ts";
+import { missingHostnameNotice } from "../../../handlers/owned/missing-hostname.ts";
 import { nextGroupOf } from "../../../handlers/owned/next-group.ts";
-import { plainNamesOf } from "../../../handlers/owned/plain-names.ts";
+import { whyAliasEnds } from "../../../handlers/owned/old-aliases.ts";
 import type { Pod, Service, StatefulSet } from "../../../kube/types.ts";
 import { ADOPTED, LABEL, LEADS_TO, MARK } from "../../../model/names.ts";
+import { plainNamesOf } from "../../../model/pod-hostname.ts";
 import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { injected, redisPod } from "../webhook/support.ts";
@@ -54,33 +53,68 @@ test("a Service of redis-ha leads to only one pod of a plain StatefulSet", () =>
   expect(selectorBack(MASTER, statefulSet())).toEqual({ app: "cache", [POD_NAME_LABEL]: "cache-5" });
 });
 
-describe("the alias of a headless Service", () => {
-  test("has the first cluster IP that serves the server's own port", () => {
-    const mapped: Service = { spec: { clusterIP: "10.96.0.1", ports: [{ port: 80, targetPort: 6379 }] } };
-    expect(planAlias(HEADLESS, [mapped, MASTER], SERVERS).slice?.endpoints).toMatchObject([
-      { addresses: ["10.96.0.2"], hostname: "cache-0" },
-    ]);
-    expect(planAlias(HEADLESS, [mapped], SERVERS).slice).toBeUndefined();
+describe("a Service that follows the master", () => {
+  const ofMaster = { [LABEL.cluster]: "cache", [LABEL.instance]: "new" };
+  const master: Service = { metadata: { annotations: { [MARK.master]: "the record" } }, spec: { selector: ofMaster } };
+  const original = { app: "cache", tier: "old", [POD_NAME_LABEL]: "cache-0" };
+  const pods = [{ ...SERVERS[0], instance: "new", labels: { app: "cache", [POD_NAME_LABEL]: "cache-0" } }];
+  const follower = (selector, publishNotReadyAddresses = true): Service => ({
+    metadata: { ...HEADLESS.metadata, annotations: { ...FOLLOWS, [MARK.originalSelector]: JSON.stringify(original) } },
+    spec: { selector, publishNotReadyAddresses },
+  });
+
+  test("keeps the user's labels that each master has", () => {
+    expect(followerPatch(follower(original, false), master, "cache", pods)).toEqual({
+      metadata: { resourceVersion: "1", annotations: { [MARK.master]: "the record" } },
+      spec: { selector: { ...ofMaster, app: "cache", tier: null, [POD_NAME_LABEL]: null }, publishNotReadyAddresses: true },
+    });
   });
 
   test.for([
-    ["DNS shows it", HEADLESS, true, ["cache"]],
-    ["DNS does not show it", HEADLESS, false, []],
-    ["an exporter needs the pod", service("cache", "None", FOLLOWS, [6379, 9121]), true, []],
-  ] as const)("replaces the master's pod or not: %s", async ([, headless, isInDns, byAlias]) => {
-    const source = {
-      leading: () => true,
-      masterServiceName: () => "cache-master",
-      service: () => MASTER,
-      services: () => [headless],
-      slice: () => planAlias(headless, [MASTER], SERVERS).slice,
-    };
-    const options = { source, group: { namespace: "shop", cluster: "cache" }, resolvesTo: async () => isInDns };
-    const names = new HeadlessNames(options as unknown as GroupOptions, {} as GroupNotifier);
-    expect(names.keep(SERVERS)).toEqual([]);
-    await setImmediate();
-    expect(names.keep(SERVERS)).toEqual(byAlias);
-    expect(names.keep([]), "without a master").toEqual(byAlias);
+    ["selects the master", { ...ofMaster, app: "cache" }, true, false],
+    ["has a label that the master lacks", { ...ofMaster, tier: "old" }, true, true],
+    ["selects no pod, as release 0.4.0 left it", { ...ofMaster, [LABEL.instance]: "by-alias" }, true, true],
+    ["hides a master that is not Ready", ofMaster, false, true],
+  ])("that %s", ([, selector, publishes, isPatched]) => {
+    expect(followerPatch(follower(selector, publishes), master, "cache", pods) !== undefined).toBe(isPatched);
+  });
+
+  test("keeps its selector until there is a master, but does not publish the pod that copies", () => {
+    expect(followerPatch(follower(original), undefined, "cache", pods)?.spec).toEqual({ publishNotReadyAddresses: false });
+    expect(followerPatch(follower(original, false), undefined, "cache", pods)).toBeUndefined();
+  });
+
+  test("is reported if a pod lacks the shared host name", () => {
+    const podWith = (hostname) => ({ ...SERVERS[0], hostname, workload: { kind: "statefulset", name: "cache" } });
+    expect(missingHostnameNotice(HEADLESS, [podWith("cache-0"), podWith("cache-0")])).toBeUndefined();
+    expect(missingHostnameNotice(HEADLESS, [podWith("cache-0"), podWith("cache-1")])?.message).toContain("rollout restart");
+  });
+});
+
+describe("an alias of release 0.4.0", () => {
+  const labels = { "kubernetes.io/service-name": "cache", "endpointslice.kubernetes.io/managed-by": "redis-ha" };
+  const aliasTo = (...addresses) => ({
+    metadata: { name: "cache-redis-ha", labels },
+    endpoints: addresses.map((address) => ({ addresses: [address] })),
+  });
+  const selecting = (instance, headless = HEADLESS) => ({ ...headless, spec: { selector: { [LABEL.instance]: instance } } });
+  const podsWith = (...hostnames) =>
+    hostnames.map((hostname, at) => ({
+      metadata: { labels: { [LABEL.redis]: "true", [LABEL.instance]: `i${at}` } },
+      spec: { hostname },
+    }));
+  const own = aliasTo("10.96.0.2");
+
+  test.for([
+    ["a pod lacks the host name", own, selecting("i0"), podsWith("cache-0", "cache-1"), undefined],
+    ["its Service selects no pod yet", own, selecting("by-alias"), podsWith("cache-0", "cache-0"), undefined],
+    ["its group has no pods", own, selecting("i0"), [], undefined],
+    ["all pods are replaced", own, selecting("i1"), podsWith("cache-0", "cache-0"), /without it/],
+    ["it was restored into another namespace", aliasTo("10.96.0.9"), selecting("by-alias"), [], /no Service of this namespace/],
+    ["its Service was given back", own, service("cache", "None"), podsWith("cache-0", "cache-1"), /does not follow/],
+    ["it is empty", aliasTo(), HEADLESS, [], /no address/],
+  ])("if %s", ([, alias, headless, pods, why]) => {
+    expect(whyAliasEnds(alias, [MASTER, headless], pods)).toEqual(why && expect.stringMatching(why));
   });
 });
 
@@ -108,7 +142,7 @@ describe("a Service whose pods are in another group", () => {
   ] as const)("with %j it leads to their master, without the former group's state", ([settings, follows]) => {
     expect(nextGroupOf(taken("redis"), [podOf("next", settings)], [routed])?.patch).toMatchObject({
       metadata: { annotations: { [MARK.master]: record, [MARK.follows]: follows, [MARK.passwords]: null } },
-      spec: { selector },
+      spec: { selector: { ...selector, app: "cache" } },
     });
   });
 

@@ -86,7 +86,7 @@ describe("base", () => {
     const { webhooks } = named<V1MutatingWebhookConfiguration>("MutatingWebhookConfiguration", "redis-ha");
     const namespaces = (selector?: V1LabelSelector): unknown => selector?.matchExpressions?.[0]?.values;
     expect(namespaces(spec?.matchConstraints?.namespaceSelector)).toEqual(namespaces(webhooks?.[0]?.namespaceSelector));
-    const isWritten = ({ verbs }: V1PolicyRule): boolean => verbs.some((verb) => verb === "create" || verb === "patch");
+    const isWritten = ({ verbs }: V1PolicyRule): boolean => verbs.some((verb) => ["create", "patch", "delete"].includes(verb));
     const written = named<V1ClusterRole>("ClusterRole", "redis-ha-groups").rules?.filter(isWritten) ?? [];
     const covered = spec?.matchConstraints?.resourceRules?.flatMap(({ resources }) => resources ?? []) ?? [];
     expect(covered.toSorted()).toEqual(written.flatMap(({ resources }) => resources ?? []).toSorted());
@@ -169,7 +169,9 @@ describe("RBAC", () => {
   test("grants no wildcard, no escalation, and no reading of all Secrets", () => {
     for (const { resources, verbs, resourceNames } of [...rules("ClusterRole"), ...rules("Role")]) {
       expect([...(resources ?? []), ...verbs]).not.toContain("*");
-      for (const verb of ["delete", "deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
+      for (const verb of ["deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
+      if (verbs.includes("delete")) expect(resources).toEqual(["endpointslices"]);
+      if (resources?.includes("endpointslices")) expect(["list", "watch", "delete"]).toEqual(expect.arrayContaining(verbs));
       if (verbs.includes("bind")) expect(resourceNames).toEqual(["redis-ha-secrets", "redis-ha-claims"]);
       if (resources?.includes("secrets") && !resourceNames) expect(verbs).not.toContain("list");
     }

@@ -8,9 +8,9 @@ import { contextAt, workload } from "./support.ts";
 const annotations = { "redis-ha.io/cluster": "cache" };
 
 test.for<[number, JsonObject, JsonObject, RegExp]>([
-  [1, {}, {}, /the pod's DNS name will lead to the master/],
+  [1, {}, {}, /the pod's DNS name will lead to the master.*when DNS caches expire. Service cache-master follows at once/],
   [3, {}, {}, /names of pods will not follow.*use Service cache-master/],
-  [1, { ports: [{ containerPort: 6379 }, { containerPort: 9121 }] }, {}, /cache-0 may not follow.*use Service cache-master/],
+  [1, { ports: [{ containerPort: 6379 }, { containerPort: 9121 }] }, {}, /the pod's DNS name will lead to the master/],
   [1, {}, { "redis-ha.io/master-service": "cache-pods" }, /cache-0 will not follow.*use Service cache-pods/],
 ])("the adoption of a StatefulSet of %i, with %j and %j", ([pods, server, more, words]) => {
   const plain = plainWorkload({ kind: "StatefulSet", strategy: "default", pods, storage: "memory" }, server);
