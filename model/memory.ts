@@ -97,6 +97,8 @@ export interface Memory extends CausesMemory, CopiesMemory {
   };
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
+  /** by the run ID of each server that has refused a write */
+  readonly answeredErrors?: ReadonlyMap<string, AnsweredErrors>;
   /** since when no archiver records, in a group with an archive and a master */
   readonly unrecordedSince?: number | undefined;
   /** what a restore has waited for in the last round, and since when */
@@ -128,6 +130,14 @@ export function freshMemory(at: number): Memory {
     moved: undefined,
     fullSyncCounts: undefined,
   };
+}
+
+/** What the policy `strayWriters` remembers of one server. */
+export interface AnsweredErrors {
+  /** its count of READONLY errors when they were last dealt with */
+  readonly count: number;
+  /** the first and the last disconnection since the last quiet time */
+  readonly series?: { readonly since: number; readonly last: number };
 }
 
 export interface WantedChange {

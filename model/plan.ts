@@ -312,6 +312,18 @@ export interface CutAction {
   readonly master: Address;
 }
 
+/** Closes the connections whose writes a replica has refused. */
+export interface DisconnectWritersAction {
+  readonly kind: "disconnect-writers";
+  readonly member: MemberFact;
+  /** how many connections the replica has */
+  readonly clients: number;
+  /** false: the errors have gone on since an earlier action */
+  readonly isFirst: boolean;
+  /** if no connection shows a write, those of at least this age are closed that are in use; absent: none is */
+  readonly staleAgeMs?: number;
+}
+
 /** Evicts a pod from a crowded node or zone, and records that on the master Service. */
 export interface EvictAction {
   readonly kind: "evict";
@@ -403,6 +415,7 @@ export type Action =
   | MarkServiceAction
   | UnpauseAction
   | CutAction
+  | DisconnectWritersAction
   | EvictAction
   | RecordMovesAction
   | RecordClaimsAction

@@ -50,6 +50,11 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: vitest("cluster", "test/e2e/stand-ins.test.ts"),
     variables: FULL_RUN,
   },
+  names: {
+    what: "clients on the name of an adopted pod, through each kind of change of master",
+    command: vitest("cluster", "test/e2e/pod-name.test.ts"),
+    variables: FULL_RUN,
+  },
   findings: { what: "faults that the simulator found, on the real cluster", command: vitest("cluster", "test/e2e/findings") },
   "cert-manager": { what: "the overlay with the real cert-manager, and a renewal under load", command: vitest("cert-manager") },
   release: { what: "a whole release, from its build to a running group", command: vitest("release") },

@@ -9,6 +9,7 @@ import { copy } from "./copy.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyUsers } from "./copy-users.ts";
 import { cut } from "./cut.ts";
+import { disconnectWriters } from "./disconnect-writers.ts";
 import { dismissWorkers } from "./dismiss-workers.ts";
 import { evict, recordMoves } from "./evict.ts";
 import { fence } from "./fence.ts";
@@ -83,6 +84,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   forget: { run: forget, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restart-sentinel": { run: restartSentinel, phase: "parallel", changesRoles: false, retry: "next-round" },
   cut: { run: cut, phase: "parallel", changesRoles: false, retry: "next-round" },
+  "disconnect-writers": { run: disconnectWriters, phase: "parallel", changesRoles: false, retry: "next-round" },
   unmonitor: { run: unmonitor, phase: "parallel", changesRoles: true, retry: "next-round" },
   replicate: { run: replicate, phase: "parallel", changesRoles: true, retry: "next-round" },
 

@@ -42,6 +42,7 @@ import { serverErrors } from "./server-errors.ts";
 import { spread } from "./spread.ts";
 import { stalls } from "./stalls.ts";
 import { resume } from "./stepped-down.ts";
+import { strayWriters } from "./stray-writers.ts";
 import { unfinished } from "./unfinished.ts";
 import { unreachedMaster } from "./unreached-master.ts";
 import { withoutCopy } from "./without-copy.ts";
@@ -205,6 +206,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   { policy: guardAborts, does: "reports the full syncs that a guard has aborted near the memory limit", everyRound: true },
   { policy: recording, does: "chooses the archiver that records the writes, and reports its faults", everyRound: true },
+  { policy: strayWriters, does: "disconnects clients that write to a replica", everyRound: false },
   { policy: giveUp, does: "marks a silent pod, so that clients leave it", everyRound: true },
   { policy: marks, does: "sets role label, readiness and deletion cost of the pods", everyRound: true },
   {

@@ -4,10 +4,14 @@
 const DNS_CACHE_MS = 30_000;
 
 export const NAMES = {
-  /** The pause between two questions whether DNS has the alias of a headless Service. */
-  askDnsMs: 2000,
-  /** An alias that DNS does not show by then is reported. A node can have a second cache. */
-  aliasLateMs: 3 * DNS_CACHE_MS,
+  /** The shortest pause between two disconnections of the clients that write to one replica. */
+  disconnectMs: 1000,
+  /** By this time after a change of master, a client that was disconnected has resolved its name anew and connected again. */
+  movedMs: DNS_CACHE_MS + 5000,
+  /** No cache has an answer of DNS that is this old. A node and a client can each have one. */
+  allCachesMs: 2 * DNS_CACHE_MS,
+  /** Replaces `disconnectMs` once the errors have gone on for `allCachesMs`. */
+  disconnectLastingMs: 10_000,
   /** Writes at replicas do not count for this long after a change of master, because clients are still moving. */
   settleMs: DNS_CACHE_MS,
   /** They are reported once they have gone on for this long. */

@@ -109,6 +109,8 @@ export function render(action: Action): string {
       return `dismiss-workers ${nameAt(action.master.ip)}`;
     case "unpause":
       return `unpause ${"member" in action ? action.member.pod.name : nameAt(action.outsider.ip)}`;
+    case "disconnect-writers":
+      return `disconnect-writers ${action.member.pod.name}`;
     case "cut":
       return `cut ${nameAt(action.previous.ip)}`;
   }

@@ -1,0 +1,80 @@
+/** The DNS name of an adopted pod leads to the master, and clients that reach a replica do not stay there. */
+import { expect } from "vitest";
+import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
+import { ownCluster } from "./lib/clusters.ts";
+import { waitForEvent } from "./lib/events.ts";
+import { GROUP, KEYS, Plain, STEP_MS } from "./lib/plain.ts";
+import { changeMasterThreeWays, ONE_POD, POD_NAME, startNamedClients } from "./lib/pod-name.ts";
+import { test } from "./lib/scenario.ts";
+
+const RUNS = [
+  { what: "the adoption", dnsCacheMs: 0, isLong: false },
+  { what: "each change of master, with a DNS cache of 30 s", dnsCacheMs: 30_000, isLong: true },
+];
+
+forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
+  "default clients on the pod's name outlive $what",
+  { timeout: 900_000 },
+  async ({ dnsCacheMs, isLong }, { k8s, space, onTestFinished }) => {
+    const where = { k8s, cluster: ownCluster(), namespace: space.namespace };
+    const kubectl = async (...words) => (await k8s.kubectl(["-n", space.namespace, ...words])).stdout;
+    const plain = new Plain(k8s, space, ONE_POD, { host: POD_NAME });
+    await plain.start();
+    await kubectl("patch", "service", "cache-pods", "-p", '{"spec":{"publishNotReadyAddresses":true}}');
+    const clients = await startNamedClients(where, dnsCacheMs);
+    onTestFinished(clients.stop);
+    await clients.writeAfter("the start");
+
+    expect(await plain.change("annotate", GROUP, `${ANNOTATION.replicas}=3`)).toBe("");
+    await plain.untilGroup(3);
+    await clients.writeAfter("the adoption");
+    if (isLong) await changeMasterThreeWays(where, plain, clients, 3);
+
+    expect(await plain.keys()).toBe(KEYS);
+    for (const service of ["cache-pods", "redis"])
+      expect(await kubectl("get", "service", service, "-o", "jsonpath={.spec.selector.app}")).toBe("cache");
+    const writers = await kubectl(
+      "get",
+      "endpointslices",
+      "-o",
+      "jsonpath={.items[*].metadata.labels.endpointslice\\.kubernetes\\.io/managed-by}",
+    );
+    expect(new Set(writers.split(" "))).toEqual(new Set(["endpointslice-controller.k8s.io"]));
+    // kubectl finds the pod of a Service by its selector, as for port-forward.
+    expect(await kubectl("exec", "service/cache-pods", "-c", "redis", "--", "redis-cli", "role")).toMatch(/^master/);
+  },
+);
+
+/** Each line is sent again and again on a connection of its own. */
+const CONNECTIONS = {
+  reader: "GET k",
+  readingScript: `EVAL_RO "return redis.call('get', 'k')" 0`,
+  writer: "SET k v",
+  writingScript: `EVAL "return redis.call('set', 'k', 'v')" 0`,
+  transaction: "MULTI\\r\\nSET k v\\r\\nEXEC",
+};
+
+test.concurrent("a replica's writers are disconnected, and its readers are not", async ({ k8s, sharedGroup }) => {
+  const { namespace } = sharedGroup;
+  const kubectl = async (...words) => (await k8s.kubectl(["-n", namespace, ...words])).stdout;
+  const replica = await kubectl("get", "pods", "-l", `${LABEL.role}=replica`, "-o", "jsonpath={.items[0].metadata.name}");
+  const inReplica = async (script) => await kubectl("exec", replica, "-c", "redis", "--", "bash", "-c", script);
+  const login = `AUTH ${await sharedGroup.password()}`;
+  const open = ([name, line]) =>
+    `(exec 3<>/dev/tcp/127.0.0.1/6379; cat <&3 & printf '${login}\\r\\nCLIENT SETNAME test-${name}\\r\\n' >&3; touch /tmp/${name}; ` +
+    `while printf $'${line.replaceAll("'", "\\'")}\\r\\n' >&3; do sleep 0.2; done) >/dev/null 2>&1 &`;
+  await inReplica(Object.entries(CONNECTIONS).map(open).join("\n"));
+  await waitUntil("only the readers", STEP_MS, async () => {
+    const list = await inReplica(
+      `cd /tmp && ls ${Object.keys(CONNECTIONS).join(" ")} && redis-cli -a ${login.slice(5)} client list`,
+    );
+    expect(list.match(/(?<= name=test-)\w+/g)?.sort()).toEqual(["reader", "readingScript"]);
+  });
+  await waitForEvent(k8s, namespace, "Deployment", "cache", REASON.ConnectionsCut, {
+    withinMs: STEP_MS,
+    containing: `the replica ${replica}`,
+  });
+});
