@@ -2,8 +2,11 @@
  * Builds a group's status from Kubernetes objects when the handlers provide no status. The result shows the last
  * recorded state, which may be out of date. Pure.
  */
+import { withTakenService } from "../../handlers/owned/existing-service.ts";
+import { masterServiceNames } from "../../handlers/owned/master-service.ts";
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import { podFact } from "../../handlers/watch/pod-fact.ts";
+import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK } from "../../model/names.ts";
 import { kubeletStatus, remarksOf } from "../../model/pod-remarks.ts";
@@ -32,16 +35,30 @@ const inGroup =
     object.metadata?.namespace === namespace && object.metadata.labels?.[LABEL.cluster] === cluster;
 
 /**
- * Finds the master Service by its selector, which has the instance label of one pod. The name of the Service does not
- * identify it, because a user can supply a Service with any name.
+ * Finds the master Service among those whose selector has the instance label of one pod. A group that has taken a user's Service
+ * has several, and the handlers take requests on only one of them.
  */
-export const masterServiceOf = ({ services }: Objects, group: GroupName): Service | undefined =>
-  services
+export function masterServiceOf({ pods, services }: Objects, group: GroupName): Service | undefined {
+  const candidates = services
     .filter(inGroup(group))
-    .find(
+    .filter(
       ({ metadata, spec }) =>
         spec?.selector?.[LABEL.instance] !== undefined && metadata?.annotations?.[MARK.follows] === undefined,
     );
+  const members = pods.filter(inGroup(group)).flatMap((pod) => podFact(pod) ?? []);
+  const settings = settingsPod(members)?.settings;
+  const names =
+    settings === undefined
+      ? []
+      : masterServiceNames(
+          group,
+          withTakenService(settings, members, () => candidates),
+        );
+  const [named] = names.flatMap((name) => candidates.filter(({ metadata }) => metadata?.name === name));
+  return (
+    named ?? candidates.find(({ metadata }) => metadata?.annotations?.[MARK.originalSelector] !== undefined) ?? candidates[0]
+  );
+}
 
 /** @param problem why there is no status from the handlers, as a sentence */
 export function fromKubernetes(objects: Objects, group: GroupName, problem: string, now: number): PrintedGroup {
