@@ -42,6 +42,8 @@ export interface BootReport {
   readonly deferred?: true;
   /** the boot script has switched replica-lazy-flush on, because the user has not set it */
   readonly lazyFlush?: true;
+  /** the data folder, if the pod mounts a PVC and the folder is not on it. Its files then end with the pod */
+  readonly outsideVolume?: string;
 }
 
 /**
@@ -93,8 +95,11 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
     ...(field.get("lazy-flush") === "yes" && { lazyFlush: true }),
+    ...(field.has("outside-volume") && { outsideVolume: (field.get("outside-volume") ?? "").slice(0, MAX_FOLDER_LENGTH) }),
   };
 }
+
+const MAX_FOLDER_LENGTH = 128;
 
 function defaultUser(text: string | undefined): DefaultUser {
   return text === "aclfile" || text === "config" ? text : "requirepass";

@@ -389,6 +389,8 @@ export interface GroupFacts extends OtherControllerFacts {
   readonly secretUsers?: SecretUsers | undefined;
   /** absent: the users are not known, or this process does not lead */
   readonly userRecord?: UserRecord | undefined;
+  /** the group's servers ask for a password */
+  readonly hasPassword?: boolean;
   /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
   readonly loginsPending?: boolean;
   /** the claims of the pods, of the recorded masters and of their StatefulSets; read only after a total outage */

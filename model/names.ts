@@ -339,6 +339,8 @@ export const systemSecretName = (cluster: string): string => `${cluster}-redis-h
 export const passwordCopyName = (cluster: string): string => `${cluster}-redis-ha-copy`;
 /** The key of that Secret that says where the password was found. */
 export const SOURCE_KEY = "source";
+/** The key of that Secret that names the likelier place, if the plain Redis of the adoption has refused its password. */
+export const INSTEAD_OF_KEY = "instead-of";
 
 /** The name of the optional NetworkPolicy that limits who may connect to the group's pods. */
 export const networkPolicyName = (cluster: string): string => `${cluster}-redis-ha`;

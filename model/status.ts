@@ -62,6 +62,8 @@ export interface GroupSummary extends GroupId {
   readonly writes?: Writes;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended;
+  /** in a halted adoption: the plain Redis that the clients still use */
+  readonly stillServing?: string;
   /** absent: the group is calm, or its state does not pass by itself */
   readonly passing?: Passing;
   /** the saves, copies, loads and rewrites that run; absent: there are none */
@@ -222,6 +224,8 @@ export interface RedisStatus {
   readonly appendOnly?: boolean;
   /** false: it has neither save points nor an append-only file; absent: it has */
   readonly saves?: false;
+  /** the folder of its data files, if its pod mounts a PVC and the folder is not on it */
+  readonly savesOutsideVolume?: string;
   /** how long its last snapshot took; absent: less than a second, or it has made none */
   readonly lastSaveSeconds?: number;
   /** how long its last full copy took, with the load; absent: these handlers have seen none */

@@ -12,7 +12,7 @@ import type { Check, Facts } from "./findings.ts";
 import { gracePeriods } from "./grace-period.ts";
 import { archived, encrypted, persistence } from "./group-advice.ts";
 import { annotations, causes, guards, injection, passwords, selectors, states } from "./group-checks.ts";
-import { groupsOf } from "./group-pods.ts";
+import { groupsOf, printedPodsOf } from "./group-pods.ts";
 import { installed } from "./install-check.ts";
 import { alerts, pinnedImages, priorityClass } from "./installation-advice.ts";
 import { networks } from "./network-check.ts";
@@ -21,7 +21,7 @@ import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";
 import { refusedPods } from "./refused-pods.ts";
 import { cpu, memory } from "./resource-advice.ts";
-import { budgets, imageTags, ownPasswords, sizes, volumes, writeSettings } from "./risks.ts";
+import { budgets, imageTags, ownPasswords, sizes, startCode, volumes, writeSettings } from "./risks.ts";
 import { runTimeChanges, runTimeMaxmemory } from "./run-time-check.ts";
 import { clientServices } from "./service-check.ts";
 import { survival } from "./survival-check.ts";
@@ -168,13 +168,22 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     checks: [runTimeChanges, runTimeMaxmemory],
     isKnown: serversSay("configuredMaxmemoryBytes"),
   },
-  { name: "storage", passed: "the data outlasts the pods, and no claim is shared or unused", checks: [volumes, unusedClaims] },
+  { name: "start", passed: "no hook, probe or command of a pod writes to its own server", checks: [startCode] },
+  {
+    name: "storage",
+    passed: "the data outlasts the pods, and no claim is shared or unused",
+    checks: [volumes, unusedClaims],
+    // Only a running server knows whether and where it saves.
+    isKnown: (facts) => groupsOf(facts).every((group) => printedPodsOf(facts, group).some((pod) => pod.memory !== undefined)),
+  },
   {
     name: "persistence",
     passed: "each pod writes an append-only file to its own volume",
     checks: [persistence],
     isKnown: serversSay("appendOnly"),
-    applies: (facts) => groupsOf(facts).every(({ redis }) => redis.every(({ fact }) => fact.volume !== undefined)),
+    applies: (facts) =>
+      groupsOf(facts).every(({ redis }) => redis.every(({ fact }) => fact.volume !== undefined)) &&
+      groupsOf(facts).every((group) => printedPodsOf(facts, group).every((pod) => pod.savesOutsideVolume === undefined)),
     isForProduction: true,
   },
   { name: "archive", passed: "each group has an archive", checks: [archived, archiveSecrets], isForProduction: true },

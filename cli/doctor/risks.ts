@@ -2,12 +2,16 @@
 
 import { areCostly, selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
+import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION, budgetName, LABEL } from "../../model/names.ts";
+import { ANNOTATION, budgetName, LABEL, masterServiceName } from "../../model/names.ts";
 import { awaitsGrant } from "../../model/pool.ts";
 import { minReplicasFor } from "../../model/settings.ts";
+import { asObject } from "../../webhook/json.ts";
+import { codeThatNeedsMaster } from "../../webhook/pod/start-code.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
+import { placeOfOption } from "./option-place.ts";
 import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
 import { advisedWorkload, ownerOf } from "./workloads.ts";
 
@@ -26,7 +30,12 @@ function awaitedSize(facts: Facts, group: GroupPods): string | undefined {
   return isResizing ? awaitedBy(statusOf(facts, group)) : undefined;
 }
 
-export const volumes: Check = (facts) => groupsOf(facts).flatMap((group) => [...noVolumes(group), ...sharedClaim(group)]);
+export const volumes: Check = (facts) => [
+  ...groupsOf(facts).flatMap((group) => [...noVolumes(group), ...sharedClaim(group)]),
+  ...ofNewestPods(facts, (newest) => unusedVolume(facts, newest)),
+];
+
+export const startCode: Check = (facts) => ofNewestPods(facts, codeForMaster);
 
 export const ownPasswords: Check = (facts) => {
   const groups = groupsOf(facts);
@@ -127,6 +136,39 @@ function noVolumes({ name, redis }: GroupPods): Finding[] {
       ADVICE.useVolumesUnlessCache(),
     ),
   ];
+}
+
+/** Only the running servers know whether and where they save. */
+function unusedVolume(facts: Facts, newest: NewestPod): Finding[] {
+  const { group, pod, fact, server, workload } = newest;
+  if (fact.volume === undefined) return [];
+  const servers = printedPodsOf(facts, group);
+  const setOption = (option: string, value: string): Advice =>
+    ADVICE.setServerOption(workload, placeOfOption(facts, newest, option), option, value);
+  const loss = fact.settings.archive === undefined ? "all data is gone" : "it must load its archive";
+  if (servers.some(({ saves }) => saves === false)) {
+    const message = `${group.name} has volumes, but saves nothing: when all pods end at once, ${loss}`;
+    return [finding("hint", "data", message, setOption("appendonly", "yes"))];
+  }
+  const folder = servers.find(({ savesOutsideVolume }) => savesOutsideVolume !== undefined)?.savesOutsideVolume;
+  if (folder === undefined) return [];
+  const volume = pod.spec?.volumes?.find(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName === fact.volume);
+  const mountPath = server?.volumeMounts?.find(({ name }) => name === volume?.name)?.mountPath ?? "FOLDER";
+  const message = `${group.name} saves to ${folder}, and not to its volume at ${mountPath}: when all pods end at once, ${loss}`;
+  return [finding("warning", "data", message, setOption("dir", mountPath))];
+}
+
+function codeForMaster({ group, pod, fact, server }: NewestPod): Finding[] {
+  const [podJson, container] = [asObject(pod), asObject(server)];
+  if (podJson === undefined || container === undefined) return [];
+  return codeThatNeedsMaster({ pod: podJson, container }).map((place) =>
+    finding(
+      "warning",
+      "data",
+      `${group.name}: ${place}. Each server starts as a replica, and refuses that write`,
+      ADVICE.writeThroughService(fact.settings.masterService ?? masterServiceName(group.cluster)),
+    ),
+  );
 }
 
 /**

@@ -10,7 +10,8 @@ export function firstLine(group: PrintedGroup, colors: Colors): string {
   return answers.length === 0 ? head : `${head}  ${answers.join("; ")}`;
 }
 
-function answersOf({ writes, survival, intended }: PrintedGroup, colors: Colors): string[] {
+function answersOf({ writes, survival, intended, stillServing }: PrintedGroup, colors: Colors): string[] {
+  if (stillServing !== undefined) return [`clients still use ${stillServing}, which runs without redis-ha`];
   const refusal = refusalOf(writes);
   // "Survives the loss of a node" would promise writes that fail already.
   if (refusal !== undefined) return [colors.red(writesText(refusal))];

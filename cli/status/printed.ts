@@ -48,6 +48,8 @@ export interface PrintedPod {
   readonly appendOnly?: boolean | undefined;
   /** false: the server has neither save points nor an append-only file */
   readonly saves?: false | undefined;
+  /** the folder of its data files, if the pod mounts a PVC and the folder is not on it */
+  readonly savesOutsideVolume?: string | undefined;
   /** how long its last snapshot and its last full copy took; absent: not known */
   readonly lastSaveSeconds?: number | undefined;
   readonly lastCopySeconds?: number | undefined;
@@ -84,6 +86,8 @@ export interface PrintedGroup {
   readonly writes?: Writes | undefined;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended | undefined;
+  /** in a halted adoption: the plain Redis that the clients still use */
+  readonly stillServing?: string | undefined;
   /** absent: the group is calm, or its state does not pass by itself */
   readonly passing?: Passing | undefined;
   /** the saves, copies, loads and rewrites that run; absent: there are none, or `source` is "kubernetes" */

@@ -35,10 +35,10 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
  * handlers' notices otherwise.
  */
 export function printedGroup(status: GroupStatus, objects: Objects, now: number): PrintedGroup {
-  const { namespace, cluster, readAt, halted, notes } = status;
+  const { namespace, cluster, readAt, halted, notes, stillServing } = status;
   if (readAt !== undefined) return fromHandlers(status, readAt);
   const fromObjects = fromKubernetes(objects, { namespace, cluster }, "the handlers have not checked this group yet", now);
-  return halted === undefined ? { ...fromObjects, notices: notes } : { ...fromObjects, state: "halted", halted };
+  return halted === undefined ? { ...fromObjects, notices: notes } : { ...fromObjects, state: "halted", halted, stillServing };
 }
 
 /** @throws Problem if the group does not exist */

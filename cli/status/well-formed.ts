@@ -31,6 +31,7 @@ const server = object(
     names: text,
     memory,
     version: name,
+    savesOutsideVolume: name,
     configuredMaxmemoryBytes: number,
   },
 );
@@ -84,6 +85,7 @@ const GROUP = Compile(
       master: name,
       since: text,
       halted: text,
+      stillServing: name,
       archive,
       restore,
       survival,

@@ -132,8 +132,23 @@ boot_report() {
   setting replica-lazy-flush
   [ -n "$value" ] || printf ' lazy-flush=yes'
   [ ! -e "$folder/repaired" ] || printf ' repaired=yes'
+  outside_volume_field
   configuration_fields
 }
+
+# outside_volume_field: prints the data folder if the pod mounts PVCs, and none has that folder or the append-only files in it.
+# Symbolic links are resolved on both sides. In case of doubt it prints nothing.
+outside_volume_field() (
+  [ -n "${REDIS_HA_CLAIM_PATHS:-}" ] || return 0
+  real_folder=$(cd -- "$dir" 2>/dev/null && pwd -P) || return 0
+  IFS=:
+  for claim_path in $REDIS_HA_CLAIM_PATHS; do
+    real_claim=$(cd -- "$claim_path" 2>/dev/null && pwd -P) || return 0
+    case $real_folder/ in "$real_claim"/*) return 0 ;; esac
+    case $real_claim in "$real_folder"/appendonly*) return 0 ;; esac
+  done
+  printf ' outside-volume=%s' "$(printf '%s' "$real_folder" | tr -c 'A-Za-z0-9_./-' '?')"
+)
 
 # shared_settings: prints the user's settings, except those that differ from pod to pod, such as the address
 shared_settings() {

@@ -338,5 +338,5 @@ records() {
 # REDIS_HA_PASSWORD is accepted: it means that the group deliberately has no password.
 check_password() {
   [ -n "${REDIS_HA_PASSWORD-none}" ] ||
-    die "refused: the password in the group's Secret is empty; put a password there, and the pod starts"
+    die "refused: the password in the group's Secret is empty; put a password there, and the pod starts. If the clients use no password, set the annotation redis-ha.io/auth=none instead"
 }

@@ -28,6 +28,7 @@ import { PodEvents } from "./pod-events.ts";
 import { ProgressDeadline } from "./progress-deadline.ts";
 import { Rounds } from "./rounds.ts";
 import type { GroupOptions, GroupView } from "./source.ts";
+import { StillServing } from "./still-serving.ts";
 import { UserKeeper } from "./user-keeper.ts";
 import { WorkloadScales } from "./workload-scales.ts";
 
@@ -54,6 +55,7 @@ export class Group {
   readonly #notifier: GroupNotifier;
   readonly #objects: GroupObjects;
   readonly #outsiders: Outsiders;
+  readonly #stillServing: StillServing;
   readonly #comparisons: Comparisons;
   readonly #secretUsers: SecretUsersReader;
   readonly #userKeeper: UserKeeper;
@@ -93,6 +95,7 @@ export class Group {
     this.#notifier = new GroupNotifier(options);
     this.#objects = new GroupObjects(options, this.#notifier);
     this.#outsiders = new Outsiders(options, this.#links, this.#notifier);
+    this.#stillServing = new StillServing(options);
     this.#comparisons = new Comparisons(options, this.#links, this.#notifier);
     this.#secretUsers = new SecretUsersReader(options, () => this.wake());
     this.#userKeeper = new UserKeeper(options, this.#notifier, () => this.wake());
@@ -146,6 +149,7 @@ export class Group {
       plan: this.#plan,
       facts: this.#facts,
       halted: this.#objects.halted ?? this.#objects.tls.halted,
+      plainPod: this.#stillServing.pod,
       standing: this.#notifier.standing,
       waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
@@ -206,6 +210,7 @@ export class Group {
     if (!(await this.#prepare(pods, settings)) || this.#rounds.isStopped) {
       // A halted group must not keep its connections to pods that are gone.
       this.#links.closeUnused(pods);
+      if (!this.#rounds.isStopped) this.#stillServing.look(pods);
       return this.#endWithoutFacts();
     }
     const { passwords, users } = this.#objects;
@@ -305,6 +310,7 @@ export class Group {
       nodes: source.nodes?.(),
       ...outsiders,
       secretUsers: source.leading() ? this.#secretUsers.of(members) : undefined,
+      hasPassword: this.#links.password !== undefined,
       loginsPending: this.#objects.passwords.areLoginsPending(members, this.#links),
       masterService,
       endpoints: source.endpoints.pods(),

@@ -118,6 +118,8 @@ export interface GroupView {
   readonly facts: GroupFacts | undefined;
   /** why redis-ha cannot manage the group, such as an unknown password; absent: nothing prevents it */
   readonly halted?: Notice | undefined;
+  /** while `halted`: the plain Redis that still runs */
+  readonly plainPod?: string | undefined;
   /** the Warnings about the group's objects that stand. Those about its servers are in `plan` */
   readonly standing?: readonly Notice[];
   /** only for a group without pods; undefined: not read yet */

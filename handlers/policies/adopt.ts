@@ -21,7 +21,6 @@ import {
   sameAddress,
   sentinelMembers,
 } from "../../model/members.ts";
-import { ANNOTATION } from "../../model/names.ts";
 import { plural } from "../../model/plural.ts";
 import { isSibling } from "../../model/pool.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
@@ -35,6 +34,7 @@ import { followersOf, withinMemory } from "./copies/in-adoption.ts";
 import { adopter, comparedMember, comparedOutsider, heir } from "./copy-pair.ts";
 import { unlessEmptied } from "./emptied-source.ts";
 import { isLeftOver, knownPool, newestClaim, plainPodIsCurrent } from "./newest-claim.ts";
+import { toStartEmpty, waitForLogin, wouldLockOut } from "./plain-login.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
@@ -67,34 +67,9 @@ export const adopt: Policy = ({ facts, found, memory }): Step => {
 function adoptFrom(context: Context, source: OutsiderFact, copies: readonly string[]): Step {
   const { facts } = context;
   if (source.redis.state === "unknown") return { actions: [], state: "waiting", stop: true };
-  if (source.redis.state !== "up") {
-    const subject = `${source.pod} (${source.address.ip}), which runs without redis-ha and may have the data,`;
-    if (source.redis.state === "timeout") return waiting(REASON.Adopting, `${subject} does not answer`);
-    if (source.hasTls === true && source.redis.state === "denied")
-      return waiting(
-        REASON.Adopting,
-        `${subject} refuses the group's password, or has a certificate that the group does not trust. ` +
-          `Name the Secret with its certificate in ${ANNOTATION.tls}, and the one with its password in ${ANNOTATION.auth}`,
-      );
-    const withTls =
-      facts.settings.tlsSecret === undefined
-        ? ` without TLS. If it speaks only TLS, set ${ANNOTATION.tls} to secret:NAME with its certificate`
-        : "";
-    if (source.redis.state !== "denied")
-      return waiting(
-        REASON.Adopting,
-        `${subject} does not answer on port ${source.address.port}${withTls}. If it has another port, set ${ANNOTATION.port}. ${toStartEmpty(facts)}`,
-      );
-    if (facts.settings.tlsSecret !== undefined)
-      return waiting(
-        REASON.Adopting,
-        `${subject} requires a password. This group uses TLS, so redis-ha sends no password without encryption. Remove the password of ${source.pod} until the group has copied the data: CONFIG SET requirepass ""`,
-      );
-    return waiting(
-      REASON.Adopting,
-      `${subject} refuses the group's password. Set ${ANNOTATION.auth} to secret:NAME/KEY with the password of that pod, or to none. ${toStartEmpty(facts)}`,
-    );
-  }
+  if (source.redis.state !== "up") return waitForLogin(facts, source);
+  const lockOut = wouldLockOut(facts, source);
+  if (lockOut !== undefined) return lockOut;
   // Never overwrite data of the group that did not come from the outsider. A group with its own data can reach this
   // point if its master Service, which holds the master record, was deleted.
   const plain = source.redis;
@@ -193,9 +168,6 @@ function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readon
       `To keep the data of ${first.pod} and discard that of all other pods, run: ${commands.join("; ")}. ${toStartEmpty(facts)}`,
   );
 }
-
-/** Names the pods and not their workload, because a StatefulSet does not replace a pod that is not Ready. */
-const toStartEmpty = ({ group }: GroupFacts): string => ADVICE.startEmpty(group).text;
 
 /**
  * Whether only an outsider can still have the data: the recorded master had no volume, and no server of the group has

@@ -318,7 +318,8 @@ function lackingData(facts: GroupFacts, { up, lasts, missing, record }: Found): 
   if (unread !== undefined) return unloadedFilesMessage(unread.member.pod.name);
   if (record.volume !== undefined && lasts.length === 0) return `${lastVolume(record)} is not there`;
   if (lasts.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
-  if (up.every(({ redis }) => !redis.saves)) return undefined;
+  // No volume can have data that the servers do not save there. A plain Redis would start empty too.
+  if (up.every(({ redis }) => !redis.saves || redis.report?.outsideVolume !== undefined)) return undefined;
   // If the last master has data files but no keys, the group really was empty. Do not conclude this during a halt: an
   // empty server may have written the files since, when it shut down.
   const isHalted = masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;

@@ -6,15 +6,19 @@ import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { ANNOTATION, passwordCopyName, SECRET_KEY, SOURCE_KEY } from "../../model/names.ts";
+import { ANNOTATION, INSTEAD_OF_KEY, passwordCopyName, SECRET_KEY, SOURCE_KEY } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { at, type JsonObject, named } from "../../webhook/json.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { createObject } from "../owned/write.ts";
-import { type ContainerPassword, containerPassword, UnknownPassword } from "./container-password.ts";
+import { askPlainServer } from "./ask-plain-server.ts";
+import { UnknownPassword } from "./container-password.ts";
+import { choosePassword, type Reading } from "./password-readings.ts";
 import { PASSWORDS } from "./password-secret.ts";
+
+type Options = Pick<GroupOptions, "kube" | "group" | "source" | "cpu" | "replies">;
 
 const decoded = (text: string): string => Buffer.from(text, "base64").toString("utf8");
 const encoded = (text: string): string => Buffer.from(text).toString("base64");
@@ -28,20 +32,22 @@ export const decidingPod = (pods: readonly PodFact[]): PodFact | undefined =>
     .toSorted((one, other) => other.createdAt - one.createdAt)[0];
 
 export class PasswordCopy {
-  readonly #options: Pick<GroupOptions, "kube" | "group">;
+  readonly #options: Options;
   readonly #notifier: GroupNotifier;
   readonly #name: string;
 
-  constructor(options: Pick<GroupOptions, "kube" | "group">, notifier: GroupNotifier) {
+  constructor(options: Options, notifier: GroupNotifier) {
     this.#options = options;
     this.#notifier = notifier;
     this.#name = passwordCopyName(options.group.cluster);
   }
 
   /** Returns undefined if there is no copy. */
-  async read(): Promise<ContainerPassword | undefined> {
+  async read(): Promise<Reading | undefined> {
     const data = await this.#data(PATH.secrets(this.#options.group.namespace, this.#name));
-    return data && { password: decoded(data[SECRET_KEY] ?? ""), where: decoded(data[SOURCE_KEY] ?? "") };
+    if (data === undefined) return undefined;
+    const text = (key: string): string => decoded(data[key] ?? "");
+    return { password: text(SECRET_KEY), where: text(SOURCE_KEY), insteadOf: text(INSTEAD_OF_KEY) || undefined };
   }
 
   /**
@@ -53,19 +59,22 @@ export class PasswordCopy {
     const copy = await this.read();
     const pod = decidingPod(pods);
     if (pod === undefined && copy !== undefined) return copy.password;
-    const wanted = await this.#find(pod, inUse).catch((error: unknown): ContainerPassword => {
+    const wanted = await this.#find(pod, inUse, copy).catch((error: unknown): Reading => {
       if (!(error instanceof UnknownPassword) || inUse === undefined) throw error;
       const message = `${error.message}. Clients log in as before. Correct that, or set ${ANNOTATION.auth}`;
       this.#notifier.raise({ reason: REASON.PasswordNotChanged, message }, this.#name);
-      return { password: inUse, where: copy?.where ?? "the running pods" };
+      return { password: inUse, where: copy?.where ?? "the running pods", insteadOf: copy?.insteadOf };
     });
-    if (wanted.password !== copy?.password || wanted.where !== copy.where) await this.#write(wanted, copy === undefined);
+    const isCurrent = wanted.password === copy?.password && wanted.where === copy.where && wanted.insteadOf === copy.insteadOf;
+    if (!isCurrent) await this.#write(wanted, copy === undefined);
     return wanted.password;
   }
 
-  async #find(pod: PodFact | undefined, inUse: string | undefined): Promise<ContainerPassword> {
+  async #find(pod: PodFact | undefined, inUse: string | undefined, copy: Reading | undefined): Promise<Reading> {
     if (pod === undefined) throw new UnknownPassword("the group has no Redis pod that shows the password");
-    const found = await containerPassword(await this.#serverOf(pod), (reference) => this.#readKey(reference));
+    const server = await this.#serverOf(pod);
+    const accepts = inUse === undefined && this.#adoptsWithoutTls(pod) ? await askPlainServer(this.#options) : undefined;
+    const found = await choosePassword(server, (reference) => this.#readKey(reference), accepts, copy);
     if (Buffer.byteLength(found.password) > PASSWORDS.bytes)
       throw new UnknownPassword(`the password in ${found.where} has more than ${PASSWORDS.bytes} bytes`);
     if (inUse !== undefined && (inUse === "") !== (found.password === ""))
@@ -74,6 +83,13 @@ export class PasswordCopy {
       );
     this.#notifier.clear(REASON.PasswordNotChanged, this.#name);
     return found;
+  }
+
+  /** A group with TLS sends no password without it, so it cannot try any. */
+  #adoptsWithoutTls({ settings }: PodFact): boolean {
+    const { source } = this.#options;
+    if (settings.adoption === undefined || settings.tlsSecret !== undefined) return false;
+    return source.masterService(source.masterServiceName())?.record === undefined;
   }
 
   /** The watch drops the user's arguments and variables, so this asks for the whole pod. */
@@ -105,15 +121,22 @@ export class PasswordCopy {
     );
   }
 
-  async #write({ password, where }: ContainerPassword, isNew: boolean): Promise<void> {
+  async #write({ password, where, insteadOf }: Reading, isNew: boolean): Promise<void> {
     const { kube, group } = this.#options;
-    const data = { [SOURCE_KEY]: encoded(where), ...(password === "" ? {} : { [SECRET_KEY]: encoded(password) }) };
-    if (!isNew) await kube.mergePatch(PATH.secrets(group.namespace, this.#name), { data: { [SECRET_KEY]: null, ...data } });
+    const data = {
+      [SOURCE_KEY]: encoded(where),
+      ...(password === "" ? {} : { [SECRET_KEY]: encoded(password) }),
+      ...(insteadOf === undefined ? {} : { [INSTEAD_OF_KEY]: encoded(insteadOf) }),
+    };
+    if (!isNew)
+      await kube.mergePatch(PATH.secrets(group.namespace, this.#name), {
+        data: { [SECRET_KEY]: null, [INSTEAD_OF_KEY]: null, ...data },
+      });
     else if (!(await createObject(kube, group, "Secret", this.#name, { type: "Opaque", data }))) return;
     this.#notifier.report(
       REASON.PasswordCopied,
       password === ""
-        ? "the server's configuration sets no password, so the group has none"
+        ? "the server has no password, so the group has none"
         : `the group uses the password in ${where}. Change it there: Secret ${this.#name} is a copy that follows`,
     );
   }

@@ -13,7 +13,7 @@ import { refusalOf, type Writes } from "../../model/writes.ts";
 import type { GroupView } from "../group/source.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
 import { runningWork } from "../policies/long-work.ts";
-import { intendedOf } from "./intended.ts";
+import { intendedOf, servingPlainPod } from "./intended.ts";
 import { lagOf } from "./member-status.ts";
 import { passingOf, waitingForReplicas } from "./passing.ts";
 import { writesOf } from "./writes.ts";
@@ -21,7 +21,7 @@ import { writesOf } from "./writes.ts";
 /** The parts of a group's view that its status needs. */
 export type Seen = Pick<
   GroupView,
-  "group" | "plan" | "facts" | "halted" | "timelines" | "waitedUntil" | "standing" | "workloadsWant"
+  "group" | "plan" | "facts" | "halted" | "timelines" | "waitedUntil" | "standing" | "plainPod" | "workloadsWant"
 >;
 
 /** Whether the group is halted because redis-ha cannot manage it at all, for example because its Secret is missing. */
@@ -49,6 +49,7 @@ export function groupSummary(seen: Seen): GroupSummary {
       state: isBlocked(seen) ? "halted" : "unknown",
       redis: { up: 0, all: 0, attached: 0 },
       sentinels: { up: 0, all: 0, watching: 0, needed: 0 },
+      ...(isBlocked(seen) && stillServing(seen)),
       ...warningsOf(seen),
     };
   }
@@ -81,9 +82,18 @@ export function groupSummary(seen: Seen): GroupSummary {
     ...(survival === undefined ? {} : { survival }),
     ...(writes === undefined ? {} : { writes }),
     ...(intended === undefined ? {} : { intended }),
+    ...(isHalted(seen, facts, found) && found.kind !== "confirmed" && stillServing(seen)),
     ...(passing === undefined ? {} : { passing }),
     ...warningsOf(seen),
   };
+}
+
+/** A halted adoption is no outage, as long as the plain Redis has the clients. */
+function stillServing({ facts, plainPod }: Seen): Pick<GroupSummary, "stillServing"> {
+  const record = facts?.masterService?.record;
+  if (record !== undefined && !isClaim(record)) return {};
+  const pod = (facts && servingPlainPod(facts)) ?? plainPod;
+  return pod === undefined ? {} : { stillServing: pod };
 }
 
 /**

@@ -29,6 +29,10 @@ export function plainMaster({ outsiders }: GroupFacts): { readonly pod: string; 
   return outsiders.flatMap(({ pod, redis }) => (redis.state === "up" && redis.role === "master" ? [{ pod, redis }] : []))[0];
 }
 
+/** A plain Redis that refuses the group's password still serves its clients. */
+export const servingPlainPod = (facts: GroupFacts): string | undefined =>
+  (plainMaster(facts) ?? facts.outsiders.find(({ redis }) => redis.state === "denied" || redis.state === "unknown"))?.pod;
+
 function withoutPods(
   { masterService, failedCreate }: GroupFacts,
   workloadsWant: WorkloadsWant | undefined,
@@ -53,21 +57,20 @@ function ending(facts: GroupFacts, pods: readonly MemberFact[]): Intended {
 function adopting(facts: GroupFacts, isStalled: boolean): Intended | undefined {
   const record = facts.masterService?.record;
   if (record !== undefined && !isClaim(record)) return undefined;
-  // A plain Redis that refuses our password still serves its clients. So a stalled adoption is no outage.
-  const serving =
-    plainMaster(facts) ?? facts.outsiders.find(({ redis }) => redis.state === "denied" || redis.state === "unknown");
+  // A stalled adoption is no outage.
+  const serving = servingPlainPod(facts);
   if (serving === undefined) {
     const restarts = facts.settings.adoption === "restart" && facts.outsiders.length === 0 && !isStalled;
     return restarts ? { condition: "adopting", progress: "the server restarts as the group's first pod" } : undefined;
   }
   const copier = redisUp(facts).find(({ redis }) => facts.outsiders.some(({ address }) => sameAddress(redis.master, address)));
   const isBlocked = facts.comparison?.result?.differences.some(({ verdict }) => verdict === "block") === true;
-  if (isBlocked) return { condition: "adopting", progress: `clients still use ${serving.pod}, and the adoption waits for you` };
+  if (isBlocked) return { condition: "adopting", progress: `clients still use ${serving}, and the adoption waits for you` };
   const step =
     copier === undefined
       ? "the group's first pod has not begun to copy"
       : `pod ${copier.member.pod.name} ${copyStep(copier.redis)}`;
-  return { condition: "adopting", progress: `clients still use ${serving.pod}, and ${step}` };
+  return { condition: "adopting", progress: `clients still use ${serving}, and ${step}` };
 }
 
 /** @param replica undefined: it does not replicate yet */

@@ -82,6 +82,7 @@ function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster):
     version: redis.version,
     ...(appendOnly === undefined ? {} : { appendOnly: appendOnly === "yes" }),
     ...savingOf(redis),
+    ...(redis.report?.outsideVolume !== undefined && { savesOutsideVolume: redis.report.outsideVolume }),
     ...configurationOf(redis),
     ...lagOf(member, found),
   };

@@ -1,11 +1,18 @@
 /** Advice for an adoption or a way back that is refused, or that waits. */
 import type { GroupId } from "../facts.ts";
-import { ANNOTATION, LABEL } from "../names.ts";
+import { ANNOTATION, LABEL, SECRET_KEY } from "../names.ts";
 import { shell } from "../shell.ts";
-import { change, command, look, say } from "./advice.ts";
+import { change, command, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
+import { createPasswordSecret } from "./secrets.ts";
 
 const wordsOf = (names: readonly string[]): string[] => names.map((name) => shell`${name}`);
+
+/** A StatefulSet does not replace a pod that is not Ready. */
+const withNewPod = (workload: AdvisedWorkload, changeOfTemplate: Wording, waitingPod: string): Wording =>
+  workload.kind === "statefulset"
+    ? say`${changeOfTemplate} && ${inNamespace(workload.namespace, shell`delete pod ${waitingPod}`)}`
+    : changeOfTemplate;
 
 export const ON_ADOPTION = {
   adopt: change((workload: AdvisedWorkload, cluster: string) =>
@@ -26,10 +33,17 @@ export const ON_ADOPTION = {
   addArguments: change((workload: AdvisedWorkload, patch: object, waitingPod: string) => {
     const type = Array.isArray(patch) ? ["--type=json"] : [];
     const add = onWorkload(workload, "patch", ...type, shell`-p ${JSON.stringify(patch)}`);
-    // A StatefulSet does not replace a pod that is not Ready.
-    const all =
-      workload.kind === "statefulset" ? say`${add} && ${inNamespace(workload.namespace, shell`delete pod ${waitingPod}`)}` : add;
-    return say`Add these arguments to your manifest, or run: ${all}`;
+    return say`Add these arguments to your manifest, or run: ${withNewPod(workload, add, waitingPod)}`;
+  }),
+  giveRunningPassword: change((workload: AdvisedWorkload, waitingPod: string) => {
+    const secret = `${workload.name}-password`;
+    const create = createPasswordSecret(workload.namespace, secret);
+    const annotate = onWorkload(workload, "annotate --overwrite", shell`${`${ANNOTATION.auth}=secret:${secret}/${SECRET_KEY}`}`);
+    return say`With that password in the variable PASSWORD, run: ${create} && ${withNewPod(workload, annotate, waitingPod)}`;
+  }),
+  stayWithoutPassword: change((workload: AdvisedWorkload, waitingPod: string) => {
+    const annotate = onWorkload(workload, "annotate --overwrite", `${ANNOTATION.auth}=none`);
+    return say`To go on without a password, run: ${withNewPod(workload, annotate, waitingPod)}`;
   }),
   stayOnePod: change(
     (workload: AdvisedWorkload) =>

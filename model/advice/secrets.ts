@@ -1,7 +1,7 @@
 /** Advice about a group's Secrets, and about the handlers' rights. */
 import { GROUPS_ROLE, HANDLERS_ACCOUNT, SECRET_KEY, TLS_FILES } from "../names.ts";
 import { shell } from "../shell.ts";
-import { change, command, joined, look, say } from "./advice.ts";
+import { change, command, joined, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace } from "./kubectl.ts";
 
 interface SecretKey {
@@ -28,6 +28,9 @@ function readPassword(namespace: string, { pod, container, variable }: PasswordH
   return `"$(${inNamespace(namespace, shell`exec ${pod}`, ...choice, `-- printenv ${variable}`).text})"`;
 }
 
+export const createPasswordSecret = (namespace: string, secret: string): Wording =>
+  inNamespace(namespace, shell`create secret generic ${secret}`, `--from-literal=${SECRET_KEY}="\${PASSWORD:?}"`);
+
 export const ON_SECRETS = {
   // If `kubectl exec` fails, the command must not store an empty password.
   putPasswordBack: change(
@@ -49,9 +52,7 @@ export const ON_SECRETS = {
     const restarts = workloads.map(({ namespace, kind, name }) => inNamespace(namespace, shell`rollout restart ${kind}/${name}`));
     return say`When all clients use the new password, run: ${joined(restarts, " && ")}`;
   }),
-  createPasswordSecret: change((namespace: string, secret: string) =>
-    inNamespace(namespace, shell`create secret generic ${secret}`, `--from-literal=${SECRET_KEY}="\${PASSWORD:?}"`),
-  ),
+  createPasswordSecret: change(createPasswordSecret),
   createTlsSecret: change((namespace: string, secret: string) =>
     inNamespace(
       namespace,

@@ -17,5 +17,8 @@ export const ON_SERVICES = {
     const annotate = inNamespace(namespace, shell`annotate service ${service} ${`${ANNOTATION.cluster}=${cluster}`} --overwrite`);
     return say`to give it to the group, run: ${annotate}`;
   }),
+  writeThroughService: change(
+    (service: string) => `write from a Job or from the application instead, through Service ${service}`,
+  ),
   connectAnew: change((service: string) => `let them connect anew, to Service ${service}`),
 };

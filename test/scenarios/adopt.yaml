@@ -330,3 +330,31 @@ a plain Redis with TLS has another certificate or password:
       outside: { f: denied tls }
       plan: []
       because: [has a certificate that the group does not trust]
+
+an adoption adds no password that nobody has asked for:
+  about: the plain Redis did not answer when the password was chosen, and its clients use none
+  rounds:
+    - redis: { a: replica none 0 keys=0 }
+      sentinels: { a: idle }
+      service: {}
+      settings: { auth: { kind: container } }
+      hasPassword: true
+      outside: { f: master 500 no-report }
+      plan: []
+      says: [AdoptionBlocked]
+      because: [f keeps serving, redis-ha.io/auth=none]
+    - at: 1s
+      when: the user has named a password on purpose
+      settings: { auth: { kind: generated } }
+      plan: [copy from f to a]
+
+a plain Redis whose password is in no manifest:
+  about: somebody has set it with CONFIG SET
+  rounds:
+    - redis: { a: replica none 0 keys=0 }
+      sentinels: { a: idle }
+      service: {}
+      outside: { f: denied }
+      plan: []
+      says: [Adopting]
+      because: ["refuses the group's password", create secret generic, "redis-ha.io/auth=secret:"]

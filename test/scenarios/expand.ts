@@ -40,6 +40,7 @@ export interface Situation {
   readonly hint?: string | null;
   readonly epochHeard?: number;
   readonly loginsPending?: boolean;
+  readonly hasPassword?: boolean;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -114,6 +115,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     outsiderSelector: undefined,
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     loginsPending: situation.loginsPending ?? false,
+    hasPassword: situation.hasPassword ?? false,
     outsidersUnread: situation.outsideUnread ?? false,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,
     masterService,

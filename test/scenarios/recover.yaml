@@ -672,3 +672,12 @@ a restarted master with an old snapshot is not chosen while a replica has missed
     - at: 1s
       redis: { a: replica none 500 rdb=-60s, b: timeout followed=a }
       plan: []
+
+servers that save outside their volumes start empty:
+  about: no volume can have their data, and a plain Redis would start empty too
+  rounds:
+    - redis: { a: replica none 0 keys=0 outside-volume, b: replica none 0 keys=0 outside-volume }
+      pods: { a: volume=data-0, b: volume=data-1 }
+      sentinels: { a: idle, b: idle }
+      service: { selects: x, record: x epoch 7 volume=data-0 }
+      plan: ["promote a for recovery after none: votes 0 epoch 8 others b told a b"]

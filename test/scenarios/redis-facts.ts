@@ -107,6 +107,7 @@ export function redisOf(
           configuration: words.text("conf") ?? "conf-1",
           priority: words.number("priority", 100),
           minReplicas: words.number("own-min", 0),
+          ...(words.has("outside-volume") && { outsideVolume: "/data" }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
           ...(words.has("lazy-flush") && { lazyFlush: true }),

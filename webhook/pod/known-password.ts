@@ -4,8 +4,8 @@
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { asString, at, field, type JsonObject, objects } from "../json.ts";
-import { passwordSource, type ServerInPod } from "./password-source.ts";
+import { asString, at, field, type JsonObject, objects, type StringMap } from "../json.ts";
+import { type PasswordPlace, passwordSource, passwordVariables, type ServerInPod } from "./password-source.ts";
 import { allOptions, startText } from "./plain-server.ts";
 import { isExporter } from "./server-container.ts";
 
@@ -58,12 +58,31 @@ export function authOf(server: ServerInPod): string | undefined {
 /** Returns undefined if only a file or `envFrom` shows whether the server has a password. */
 export function hasPassword(server: ServerInPod): boolean | undefined {
   const auth = authOf(server);
-  return auth === "container" ? passwordSource(server)?.isCertain || undefined : auth !== "none";
+  if (auth === "none") return false;
+  const source = passwordSource(server);
+  return source === undefined || source.isCertain || onlySecretOf(server) !== undefined || undefined;
 }
 
+/** Whether the handlers have a reading of this container that they can try on the running server. */
+export const hasReading = (server: ServerInPod): boolean =>
+  passwordSource(server) !== undefined || passwordVariables(server).length > 0;
+
+/** Returns `secret:NAME/KEY` if the server takes its password from that key, and no file can override it. */
+export function onlySecretOf(server: ServerInPod): string | undefined {
+  const auth = authOf(server);
+  const isThatKey = ({ text }: PasswordPlace): boolean => typeof text !== "string" && auth === `secret:${text.name}/${text.key}`;
+  const places = passwordSource(server)?.places;
+  const isOnlyPlace = places === undefined || (places.length > 0 && places.every(isThatKey));
+  return auth?.startsWith("secret:") && isOnlyPlace ? auth : undefined;
+}
+
+/** These settings need a group that certainly has a password, which `container` does not promise. */
+export const needsNamedSecret = (annotations: StringMap): boolean =>
+  [ANNOTATION.expose, ANNOTATION.users, ANNOTATION.masterName].some((key) => annotations[key] !== undefined);
+
 /** Refuses `auth: container` if the handlers could not find the password. */
-export const checkPasswordSource = (server: ServerInPod, { auth, role }: GroupSettings): string[] =>
-  auth.kind === "container" && role !== "sentinel" && authOf(server) === undefined
+export const checkPasswordSource = (server: ServerInPod, { auth, role, adoption }: GroupSettings): string[] =>
+  auth.kind === "container" && role !== "sentinel" && authOf(server) === undefined && !(adoption === "copy" && hasReading(server))
     ? [`${ANNOTATION.auth}: redis-ha cannot trace the password of this container. Put it into a Secret, and use secret:NAME/KEY`]
     : [];
 

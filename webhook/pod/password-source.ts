@@ -71,6 +71,27 @@ export function passwordSource(server: ServerInPod): PasswordSource | undefined 
   return config === undefined && places.length === 0 ? undefined : { places, isCertain };
 }
 
+/** Each variable can cost a request and a failed login. */
+const MAX_VARIABLES = 8;
+const LIKE_PASSWORD = /pass|auth|(^|_)pwd?$/i;
+
+/** The variables of the server that may hold its password, the likeliest first. Only the running server can tell. */
+export function passwordVariables(server: ServerInPod): (PasswordPlace & { readonly name: string })[] {
+  const inOption = /\$[({]?(\w+)/.exec(OPTION.exec(wordsOf(server).join(" "))?.[1] ?? "")?.[1];
+  const alike = objects(field(server.container, "env"))
+    .map(({ object }) => asString(field(object, "name")) ?? "")
+    .filter((name) => LIKE_PASSWORD.test(name) && !name.endsWith("_FILE"));
+  return [...new Set([...(inOption === undefined ? [] : [inOption]), ...PASSWORD_VARIABLES, ...alike])]
+    .filter((name) => !isInjectedVariable(server, name))
+    .slice(0, MAX_VARIABLES)
+    .flatMap((name) => variablePlaces(server, name, "value").map((place) => ({ ...place, name })))
+    .slice(0, MAX_VARIABLES);
+}
+
+const isInjectedVariable = (server: ServerInPod, name: string): boolean =>
+  name.startsWith("REDIS_HA_") ||
+  OF_REDIS_HA.secret.test(asString(at(variableOf(server, name), "valueFrom", "secretKeyRef", "name")) ?? "");
+
 /** The directive in a script that writes a configuration file. Captures a variable or `$(cat FILE)` that is its whole value. */
 const WRITES_DIRECTIVE = /requirepass[ \t]+[\\"']{0,4}(\$\((?:cat |< ?)\/[\w./-]+\)|\$\(\w+\)|\$\{\w+\}|\$\w+)(?![\w$-])/;
 const PATHS = /(?<![\w./])\/[\w./-]+/g;

@@ -152,6 +152,17 @@ export function unusedClaimsOf(template: PodTemplate): string[] {
   return [...names].filter((name) => !used.has(name) && isClaim(name));
 }
 
+/** For a StatefulSet: where the server mounts a volume of `volumeClaimTemplates`, if it certainly keeps its data on none. */
+export function unusedClaimTemplateOf(template: PodTemplate): string | undefined {
+  const server = serverIn(template)?.container;
+  if (server === undefined) return undefined;
+  const idle = mountsBesideData(server);
+  const ofClaimTemplates = objects(field(server, "volumeMounts"))
+    .map(({ object }) => object)
+    .filter((mount) => !template.volumeNames.includes(asString(field(mount, "name")) ?? ""));
+  return ofClaimTemplates.every((mount) => idle.includes(mount)) ? asString(field(ofClaimTemplates[0], "mountPath")) : undefined;
+}
+
 /** The volumes of a template, without those that the annotation `empty-dir` replaces in its pods. */
 function volumesOfPods(template: JsonObject, { emptyDir = [] }: GroupSettings): JsonObject[] {
   const volumes = objects(at(template, "spec", "volumes")).map(({ object }) => object);

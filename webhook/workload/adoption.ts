@@ -4,7 +4,7 @@
  */
 import { ANNOTATION, masterServiceName, REDIS_PORT, secretName } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
-import { authOf, passwordOf } from "../pod/known-password.ts";
+import { authOf, hasReading, needsNamedSecret, passwordOf } from "../pod/known-password.ts";
 import type { ServerInPod } from "../pod/password-source.ts";
 import { mayHidePassword, serverPortOf, startText } from "../pod/plain-server.ts";
 import { certificateSecretOf, plainTlsOf } from "../pod/plain-tls.ts";
@@ -178,6 +178,7 @@ function keepPassword(beginning: Beginning): Contribution {
   // With a fixed role the group has several workloads. `container` does not suit them: the others may lack the password.
   const isOnlyWorkload = settings.role === "auto";
   const auth = isOnlyWorkload ? authOf(running) : passwordOf(running.container);
+  if (auth !== "none" && isOnlyWorkload && willAskServer(beginning)) return { settings: { [ANNOTATION.auth]: "container" } };
   if (auth === undefined) return { obstacles: [{ kind: "password" }] };
   // If `none` is wrong, a copy fails and the old pod keeps serving. Any other way would remove the password unnoticed.
   if (auth === "none" && wayAfterRefusal(beginning) !== "copy" && mayHidePassword(running.container))
@@ -186,6 +187,16 @@ function keepPassword(beginning: Beginning): Contribution {
   if (!isOnlyWorkload) return { obstacles: [{ kind: "shared-password", auth }] };
   return { settings: { [ANNOTATION.auth]: auth } };
 }
+
+/**
+ * Whether the handlers can check the password on the running server. That beats any guess from the manifest: the Secret may
+ * be empty, or a file may override the variable. They send no password without TLS in a group with TLS.
+ */
+const willAskServer = (beginning: Beginning): boolean =>
+  wayAfterRefusal(beginning) === "copy" &&
+  beginning.settings.tlsSecret === undefined &&
+  !needsNamedSecret(beginning.template.annotations) &&
+  hasReading(beginning.running);
 
 /** A group speaks either TLS or plaintext on its port. Without the annotation, a second port for TLS stays as it is. */
 function keepTls({ settings, server }: Beginning): Contribution {

@@ -1,7 +1,7 @@
 /** Lets the settings that an adoption derived from the pod template follow that template (docs/adoption.md). Pure. */
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
-import { authOf, hasPassword } from "../pod/known-password.ts";
+import { authOf, hasPassword, hasReading, needsNamedSecret, onlySecretOf } from "../pod/known-password.ts";
 import { passwordSource, type ServerInPod } from "../pod/password-source.ts";
 import { serverPortOf, showsPort } from "../pod/plain-server.ts";
 import { type PodTemplate, serverIn, unusedClaimsOf } from "../pod/template-reader.ts";
@@ -76,6 +76,7 @@ export function followTemplate({ old, template, forbidden, isAdopting }: Update,
 
   follow(ANNOTATION.auth, derived[ANNOTATION.auth], (auth) => {
     if (isAdopting && movesPassword(before, after)) return { refused: ONE_AT_A_TIME };
+    if (auth === "container" && needsNamedSecret(template.annotations)) return onlySecretOf(after) ?? auth;
     return isAdopting && auth.startsWith("secret:") ? auth : nextAuth(auth, before, after, old.replicas === 0);
   });
   // The default port is not recorded, but it follows the template like a derived one.
@@ -96,11 +97,13 @@ const movesPassword = (before: ServerInPod, after: ServerInPod): boolean =>
   hasPassword(before) === true && hasPassword(after) === true && sourceText(before) !== sourceText(after);
 
 function nextAuth(present: string, before: ServerInPod, after: ServerInPod, isStopped: boolean): Outcome {
-  const wanted = authOf(after);
+  const named = authOf(after);
+  const wanted = present === "container" && named !== "none" && hasReading(after) ? present : named;
   // This comes before the comparison of the templates: a record that an earlier release wrote may name an outdated Secret.
   if (present.startsWith("secret:") && wanted?.startsWith("secret:")) return wanted;
   if (sourceText(before) === sourceText(after)) return present;
-  const toKeep = present.startsWith("secret:") ? `. To keep the password, set ${ANNOTATION.auth}=${present}` : "";
+  const secret = present.startsWith("secret:") ? present : onlySecretOf(before);
+  const toKeep = secret === undefined ? "" : `. To keep the password, set ${ANNOTATION.auth}=${secret}`;
   if (wanted === undefined)
     return { refused: `redis-ha cannot trace the server's new password. Name its Secret as secret:NAME/KEY${toKeep}` };
   if (isStopped) return wanted;

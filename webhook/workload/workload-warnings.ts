@@ -1,9 +1,12 @@
 /** Warnings about a workload that the webhook accepts as it is. */
 
+import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { Role } from "../../model/annotation-table.ts";
-import { ANNOTATION } from "../../model/names.ts";
+import { ANNOTATION, masterServiceName } from "../../model/names.ts";
 import { isInline, siblingsOf } from "../../model/pool.ts";
 import { lacksModel, siblingSize } from "../../model/sibling-spec.ts";
+import { codeThatNeedsMaster } from "../pod/start-code.ts";
+import { serverIn, unusedClaimTemplateOf } from "../pod/template-reader.ts";
 import { claimWayOf } from "./claim-per-pod.ts";
 import { guardWarnings } from "./guard-warnings.ts";
 import { memoryWarnings } from "./memory-warnings.ts";
@@ -85,12 +88,10 @@ export function shrinkWarnings(
 }
 
 /** What is doubtful about the workload itself. Such a warning is given once, with the change that causes it. */
-export function standingWarnings(
-  { workload, template, settings, storage, isInGroup }: WorkloadChange,
-  replicas: number,
-): string[] {
+export function standingWarnings(change: WorkloadChange, replicas: number): string[] {
+  const { workload, template, settings, storage, isInGroup } = change;
   if (!isInGroup) return [];
-  const warnings = [...guardWarnings(settings, replicas), ...memoryWarnings(template)];
+  const warnings = [...guardWarnings(settings, replicas), ...memoryWarnings(template), ...serverWarnings(change)];
   // A `none` that an adoption has derived changes nothing for the user, and `doctor` lists that risk.
   const isChosen = (workload.ownSettings[ANNOTATION.auth] ?? workload.template.annotations[ANNOTATION.auth]) === "none";
   if (isChosen && workload.record.settings[ANNOTATION.auth] === undefined)
@@ -106,6 +107,20 @@ export function standingWarnings(
   if (settings.masterService !== undefined && settings.masterService === workload.serviceName)
     warnings.push(
       "redis-ha.io/master-service: if spec.serviceName is headless, only the master keeps its DNS name. Name another Service",
+    );
+  return warnings;
+}
+
+/** What the server's container expects in vain. */
+function serverWarnings({ workload, template, settings }: WorkloadChange): string[] {
+  const server = settings.role === "sentinel" ? undefined : serverIn(template);
+  if (server === undefined) return [];
+  const instead = ADVICE.writeThroughService(settings.masterService ?? masterServiceName(settings.cluster)).text;
+  const warnings = codeThatNeedsMaster(server).map((place) => `${place}, which starts as a replica and refuses that: ${instead}`);
+  const unused = workload.hasClaimTemplates ? unusedClaimTemplateOf(template) : undefined;
+  if (unused !== undefined)
+    warnings.push(
+      `the server does not save to its volume at ${unused}, so its data ends with the pods. Add the arguments --dir ${unused}`,
     );
   return warnings;
 }

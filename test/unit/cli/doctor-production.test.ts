@@ -128,7 +128,8 @@ test("what doctor could not read has not passed", () => {
     budgets: undefined,
     groups: [group("unknown", { cluster: "store", source: "kubernetes" })],
   };
-  for (const item of ["memory", "guard", "disruption", "alerts"]) expect(passedItems(facts, false)).not.toContain(item);
+  for (const item of ["memory", "guard", "disruption", "alerts", "storage"])
+    expect(passedItems(facts, false)).not.toContain(item);
   expect(passedItems({ ...healthy(), pods: [], groups: [] }, false)).not.toContain("tls");
 });
 
@@ -203,4 +204,27 @@ test("an unarmed guard gets no advice to remove an annotation that is not set", 
   expect(diagnose(withAnswers({ guard }), true).findings).toMatchObject([{ advice: { effect: "wait" } }]);
   const withQuorum = factsOf(EXAMPLE.replace("redis-ha.io/cluster: store", '$&\n        redis-ha.io/quorum: "1"'));
   expect(diagnose(withAnswers({ guard }, withQuorum), true).findings[0]?.mend).toContain('{"redis-ha.io/quorum":null}');
+});
+
+test.each<[Partial<PrintedPod>, string]>([
+  [{ savesOutsideVolume: "/srv" }, "saves to /srv, and not to its volume at /data"],
+  [{ saves: false, appendOnly: false }, "has volumes, but saves nothing"],
+])("doctor does not promise that the data outlasts servers with %j", (answers, message) => {
+  const facts = factsOf(EXAMPLE);
+  const groups = facts.groups.map((one) => ({ ...one, pods: one.pods.map((pod) => ({ ...pod, ...answers })) }));
+  const found = diagnose({ ...facts, groups }, true).findings.find((one) => one.message.includes(message));
+  expect(found?.advice?.name).toBe("setServerOption");
+  expect(passedItems({ ...facts, groups }, true).filter((item) => ["storage", "persistence"].includes(item))).toEqual([]);
+});
+
+test("doctor warns of a postStart hook that writes, and says what to do", () => {
+  const hook = "lifecycle: { postStart: { exec: { command: [redis-cli, set, ready, yes] } } }";
+  const facts = factsOf(EXAMPLE.replace(/^( +)image: .*$/m, `$&\n$1${hook}`));
+  expect(diagnose(facts, true).findings).toEqual([
+    expect.objectContaining({
+      level: "warning",
+      message: expect.stringContaining("the postStart hook of container redis writes"),
+      mend: expect.stringContaining("through Service store-master"),
+    }),
+  ]);
 });

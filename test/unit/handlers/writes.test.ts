@@ -9,6 +9,7 @@ import { registerGroupMetrics } from "../../../handlers/status/group-metrics.ts"
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { groupSummary } from "../../../handlers/status/group-summary.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
+import { REASON } from "../../../model/reasons.ts";
 import { refusalOf } from "../../../model/writes.ts";
 import { verdictOf } from "../../../page/model/verdict.ts";
 import { ADOPTION, FULL, type Info, type Round, STOPPED, viewAfter } from "../../monitoring/views.ts";
@@ -152,4 +153,13 @@ describe("an intended condition", () => {
     const { intended, writes } = groupSummary(viewAfter(round));
     expect([intended, refusalOf(writes)?.cause]).toEqual([undefined, "no-master"]);
   });
+});
+
+test("a halted adoption says that the plain Redis still serves, also before any server was read", () => {
+  const halted = { reason: REASON.HaltedSecretMissing, message: "Secret login does not exist" };
+  const view = { ...viewAfter(ADOPTION), halted };
+  const plainPod = view.facts?.outsiders[0]?.pod;
+  expect(linesOf(view)[0]).toBe(`shop/cache  halted  clients still use ${plainPod}, which runs without redis-ha`);
+  expect(linesOf({ ...view, facts: undefined, plainPod })[0]).toBe(linesOf(view)[0]);
+  expect(groupSummary({ ...viewAfter({}), halted, plainPod }).stillServing).toBeUndefined();
 });

@@ -101,14 +101,24 @@ const withServer = (server: JsonObject, cell = MEMORY): JsonObject => running(pl
 const fromSecret = (name: string): JsonObject => ({ name, valueFrom: { secretKeyRef: { name: "old", key: "word" } } });
 
 test.for<[JsonObject, string]>([
-  [{ args: ["--requirepass", "$(WORD)"], env: [fromSecret("WORD")] }, "secret:old/word"],
-  [{ command: ["sh", "-c", 'redis-server --requirepass "$WORD"'], env: [fromSecret("WORD")] }, "secret:old/word"],
-  [{ image: "bitnami/redis:7", env: [fromSecret("REDIS_PASSWORD")] }, "secret:old/word"],
+  [{ args: ["--requirepass", "$(WORD)"], env: [fromSecret("WORD")] }, "container"],
+  [{ command: ["sh", "-c", 'redis-server --requirepass "$WORD"'], env: [fromSecret("WORD")] }, "container"],
+  [{ image: "bitnami/redis:7", env: [fromSecret("REDIS_PASSWORD")] }, "container"],
+  [{ args: ["/conf/redis.conf"], env: [fromSecret("REDIS_PASSWORD")] }, "container"],
   [{ env: [fromSecret("REDIS_PASSWORD")] }, "none"],
   [{ args: ["--requirepass", ""] }, "none"],
 ])("the clients of %j keep the password %s", ([server, auth]) => {
   expect(ofPods(annotate(withServer(server)).stored)[ANNOTATION.auth]).toBe(auth);
 });
+
+test.for([{ [ANNOTATION.users]: "separate" }, { [ANNOTATION.expose]: "NodePort" }, { [ANNOTATION.adoption]: "start-empty" }])(
+  "with %j the group names the Secret, because it must have a password or has no server to ask",
+  (more) => {
+    const old = withServer({ args: ["--requirepass", "$(WORD)"], env: [fromSecret("WORD")] });
+    const { errors, stored } = annotate(old, { ...GROUP, ...more });
+    expect([errors, ofPods(stored)[ANNOTATION.auth]]).toEqual([[], "secret:old/word"]);
+  },
+);
 
 test("a password that a script computes is refused, and is not printed", () => {
   const old = withServer({ command: ["sh", "-c", "redis-server --requirepass hunter2-$HOSTNAME"] });

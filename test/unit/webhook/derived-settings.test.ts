@@ -124,10 +124,10 @@ test.for<JsonObject>([{ ...literal("$(MISSING)"), envFrom }, { args: ["/conf/loo
 );
 
 test.for<[JsonObject, JsonObject, string, string]>([
-  [inSecret("one"), inSecret("two"), ANNOTATION.auth, "secret:two/pw"],
+  [inSecret("one"), inSecret("two"), ANNOTATION.auth, "container"],
   [inSecret("one"), literal(WORD), ANNOTATION.auth, "container"],
   [inSecret("one"), { args: ["/conf/redis.conf"] }, ANNOTATION.auth, "container"],
-  [literal(WORD), inSecret("two"), ANNOTATION.auth, "secret:two/pw"],
+  [literal(WORD), inSecret("two"), ANNOTATION.auth, "container"],
   [{}, { args: ["/conf/open.conf"] }, ANNOTATION.auth, "none"],
   [{}, { args: ["--port", "7000"] }, ANNOTATION.port, "7000"],
   [{ args: ["--port", "7000"] }, {}, ANNOTATION.port, "6379"],
@@ -139,8 +139,22 @@ test.for<[JsonObject, JsonObject, string, string]>([
   }
 });
 
-test("the password still follows after `rollout undo`", () => {
-  const first = adopted(inSecret("one"));
+test("a setting that needs a password gets the Secret, unless a file may override it", () => {
+  const more = { [ANNOTATION.users]: "separate" };
+  const { stored, errors } = applied(adopted(inSecret("one")), inSecret("one"), more);
+  expect([errors, podsOf(stored)[ANNOTATION.auth]]).toEqual([[], "secret:one/pw"]);
+  const unclear = {
+    args: ["/conf/redis.conf"],
+    env: [{ name: "REDIS_PASSWORD", valueFrom: { secretKeyRef: { name: "one", key: "pw" } } }],
+  };
+  expect(applied(adopted(unclear), unclear, more).errors.join()).toContain(ANNOTATION.auth);
+});
+
+test("a Secret that an earlier release has derived stays, and still follows after `rollout undo`", () => {
+  const earlier = { ...GROUP, [ANNOTATION.auth]: "secret:one/pw" };
+  const record = JSON.stringify({ settings: { [ANNOTATION.auth]: "secret:one/pw" } });
+  const first = applied(workload(inSecret("one"), { ...GROUP, [ADOPTED]: record }, earlier), inSecret("one")).stored;
+  expect(podsOf(first)[ANNOTATION.auth]).toBe("secret:one/pw");
   const second = applied(first, inSecret("two")).stored;
   const undone = update(second, { ...second, spec: first.spec }).stored;
   expect(podsOf(applied(undone, inSecret("three")).stored)[ANNOTATION.auth]).toBe("secret:three/pw");

@@ -1,0 +1,65 @@
+/**
+ * A manifest can be read in several ways: a variable may look like the password while a configuration file sets another
+ * one, or none. This file lists the readings, and chooses the one that the running server accepts (docs/design/passwords.md).
+ */
+import { passwordSource, passwordVariables, type ServerInPod } from "../../webhook/pod/password-source.ts";
+import { type ContainerPassword, containerPassword, type ReadKey, UnknownPassword } from "./container-password.ts";
+
+/** Whether a client with this password ("": with none) works on the running server. */
+export type TryPassword = (password: string) => Promise<boolean>;
+
+export interface Reading extends ContainerPassword {
+  /** `where` of the first guess, if the running server has refused that one. The choice holds while that guess is the first */
+  readonly insteadOf?: string | undefined;
+}
+
+const NONE: ContainerPassword = { password: "", where: "the plain Redis, which asked for none" };
+
+/** Yields the likeliest reading first. Later ones cost requests, so they are read only when they are needed. */
+async function* readingsOf(server: ServerInPod, read: ReadKey): AsyncGenerator<ContainerPassword> {
+  const unlessUnknown = (error: unknown): undefined => {
+    if (!(error instanceof UnknownPassword)) throw error;
+  };
+  const traced = await containerPassword(server, read).catch(unlessUnknown);
+  if (traced !== undefined) yield traced;
+  for (const { name, text } of passwordVariables(server)) {
+    const password = typeof text === "string" ? text : await read(text).catch(unlessUnknown);
+    if (password !== undefined) yield { password, where: `the variable ${name}` };
+  }
+}
+
+/**
+ * Returns the password of the server. Rejects with UnknownPassword, and with the errors of `read`.
+ * @param accepts undefined: no plain Redis can be asked
+ * @param earlier the last result
+ */
+export async function choosePassword(
+  server: ServerInPod,
+  read: ReadKey,
+  accepts: TryPassword | undefined,
+  earlier?: Reading,
+): Promise<Reading> {
+  const guess = await firstGuess(server, read).catch((error: unknown) => {
+    if (error instanceof UnknownPassword) return error;
+    throw error;
+  });
+  const insteadOf = guess instanceof UnknownPassword ? guess.message : guess.where;
+  const isRefuted = accepts === undefined && earlier?.insteadOf === insteadOf;
+  const fits = async ({ password, where }: ContainerPassword): Promise<boolean> =>
+    accepts === undefined ? where === earlier?.where : await accepts(password);
+
+  if (!(guess instanceof UnknownPassword) && !isRefuted && (accepts === undefined || (await fits(guess)))) return guess;
+  if (accepts !== undefined || isRefuted) {
+    if (await fits(NONE)) return { ...NONE, insteadOf };
+    for await (const reading of readingsOf(server, read)) if (await fits(reading)) return { ...reading, insteadOf };
+  }
+  if (guess instanceof UnknownPassword) throw guess;
+  // The policy `adopt` reports that the plain Redis refuses it.
+  return guess;
+}
+
+/** The traced password. If a script hides its way, the likeliest variable. */
+async function firstGuess(server: ServerInPod, read: ReadKey): Promise<ContainerPassword> {
+  if (passwordSource(server) === undefined) for await (const reading of readingsOf(server, read)) return reading;
+  return await containerPassword(server, read);
+}

@@ -1,0 +1,64 @@
+/** Tests which reading of a manifest becomes the group's password. ask-plain-server.test.ts asks real servers. */
+import { expect, test } from "vitest";
+import type { ReadKey } from "../../../handlers/secrets/container-password.ts";
+import { choosePassword, type Reading } from "../../../handlers/secrets/password-readings.ts";
+import type { JsonObject } from "../../../webhook/json.ts";
+
+const KEYS: Readonly<Record<string, string>> = {
+  "login/empty": "",
+  "login/word": "of-secret",
+  "files/locked.conf": "requirepass of-file\n",
+  "files/open.conf": "maxmemory 1gb\n",
+};
+const variable = (name: string, key: string): JsonObject => ({ name, valueFrom: { secretKeyRef: { name: "login", key } } });
+const script = (text: string): JsonObject => ({ command: ["sh", "-c", text] });
+const LOOKS_LIKE = { env: [variable("REDIS_PASSWORD", "word")] };
+
+/** @param running the password of the plain Redis; undefined: none answers */
+function choose(fields: JsonObject, running: string | undefined, earlier?: Reading, keys = KEYS): Promise<Reading> {
+  const container = { name: "redis", image: "redis:7", volumeMounts: [{ name: "conf", mountPath: "/conf" }], ...fields };
+  const pod = { spec: { containers: [container], volumes: [{ name: "conf", configMap: { name: "files" } }] } };
+  const read: ReadKey = ({ name, key }) => Promise.resolve(keys[`${name}/${key}`]);
+  const accepts = (password: string): Promise<boolean> => Promise.resolve(password === running);
+  return choosePassword({ pod, container }, read, running === undefined ? undefined : accepts, earlier);
+}
+
+test.for<[string, JsonObject, string]>([
+  ["an empty Secret", { args: ["--requirepass", "$(WORD)"], env: [variable("WORD", "empty")] }, ""],
+  ["a file that overrides the variable", { args: ["/conf/locked.conf"], ...LOOKS_LIKE }, "of-file"],
+  ["a file that ignores the variable", { args: ["/conf/open.conf"], ...LOOKS_LIKE }, ""],
+  ["a start script that ignores the variable", { command: ["/start"], ...LOOKS_LIKE }, ""],
+  ["an entrypoint that overrides the file", { args: ["/conf/locked.conf"], ...LOOKS_LIKE }, "of-secret"],
+  ["a start script that reads another variable", { command: ["/start"], env: [variable("CACHE_AUTH", "word")] }, "of-secret"],
+  [
+    "a default in a script",
+    { ...script(`redis-server --requirepass "\${WORD:-}"`), env: [variable("WORD", "word")] },
+    "of-secret",
+  ],
+])("with %s, the group gets the running server's password, and keeps it without that server", async ([, fields, running]) => {
+  const chosen = await choose(fields, running);
+  expect(chosen.password).toBe(running);
+  expect(await choose(fields, undefined, chosen)).toEqual(chosen);
+  expect(`${chosen.where} ${chosen.insteadOf}`).not.toMatch(/of-secret|of-file/);
+});
+
+test("the chosen place is followed, until the manifest names another one", async () => {
+  const fields = { args: ["/conf/locked.conf"], ...LOOKS_LIKE };
+  const chosen = await choose(fields, "of-secret");
+  expect((await choose(fields, undefined, chosen, { ...KEYS, "login/word": "renewed" })).password).toBe("renewed");
+  expect((await choose({ ...fields, args: ["--requirepass", "given"] }, undefined, chosen)).password).toBe("given");
+});
+
+test.for([undefined, "set at run time"])("if the server accepts no reading (%s), the likeliest one stays", async (running) => {
+  expect(await choose({ args: ["/conf/locked.conf"], ...LOOKS_LIKE }, running)).toEqual({
+    password: "of-file",
+    where: "ConfigMap files, key locked.conf",
+  });
+});
+
+test("a password that cannot be found never makes the group open, unless the server is", async () => {
+  const fields = { args: ["--requirepass", "$(WORD)"], env: [variable("WORD", "missing")] };
+  for (const running of [undefined, "unknown"])
+    await expect(choose(fields, running)).rejects.toMatchObject({ name: "UnknownPassword" });
+  expect((await choose(fields, "")).password).toBe("");
+});
