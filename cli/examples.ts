@@ -45,8 +45,8 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["Check a cluster that does not have redis-ha yet", "redis-ha doctor --before-install"],
   ],
   explain: [
-    ["Show what redis-ha would add to a manifest", "redis-ha explain redis.yaml"],
-    ["Show what it has added to a running group, with all settings", "redis-ha explain cache --settings"],
+    ["See whether the Redis of a manifest would become a group", "redis-ha explain redis.yaml"],
+    ["Show what redis-ha has added to a running group, with all settings", "redis-ha explain cache --verbose --settings"],
   ],
   inject: [["Add the annotation to a manifest, and apply it", "redis-ha inject --cluster cache redis.yaml | kubectl apply -f -"]],
   uninject: [["Print a manifest without the parts of redis-ha", "redis-ha uninject redis.yaml"]],

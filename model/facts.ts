@@ -345,6 +345,11 @@ export interface OutsiderFact extends ServerMemory {
   readonly hasTls?: true;
 }
 
+export interface LeftOutService {
+  readonly name: string;
+  readonly why: string;
+}
+
 export interface ClaimFact {
   readonly name: string;
   readonly createdAt: number;
@@ -389,6 +394,8 @@ export interface GroupFacts extends OtherControllerFacts {
   readonly secretUsers?: SecretUsers | undefined;
   /** absent: the users are not known, or this process does not lead */
   readonly userRecord?: UserRecord | undefined;
+  /** in an adoption: the Services of the plain Redis that cannot follow the master; absent: nobody looks for them */
+  readonly leftOutServices?: readonly LeftOutService[] | "unread" | undefined;
   /** the group's servers ask for a password */
   readonly hasPassword?: boolean;
   /** a server has just started during a password change, and the sentinels may not be logged in to it yet */

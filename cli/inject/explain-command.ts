@@ -1,6 +1,6 @@
 /**
- * Implements `redis-ha explain FILE|POD`. For a file, the command shows what the webhook would change, and why. For a
- * running pod, it shows what the webhook has changed.
+ * Implements `redis-ha explain FILE|POD`. For files, the command says whether their Redis would become a group, and what
+ * would change. For a running pod, it shows what the webhook has changed.
  */
 
 import { existsSync } from "node:fs";
@@ -18,8 +18,10 @@ import { colorsFor, harmless, print, progress } from "../terminal.ts";
 import { itemsOf, lacksPods, readSource, type Source } from "./documents.ts";
 import { type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { offlineContext } from "./inject-command.ts";
+import { outlookOf } from "./outlook.ts";
 
 interface Flags extends TargetFlags, InjectFlags {
+  verbose?: boolean;
   diff?: boolean;
   settings?: boolean;
 }
@@ -31,23 +33,26 @@ export function explainCommand(): Command {
       "YAML files (- is standard input), pods, groups, or objects of groups such as deploy/NAME",
     ),
   )
-    .description("explain what the webhook would add to the pods of a file, or has added to a running pod, and why")
+    .description("say whether the Redis of a file would become a group and what would change, or what a running pod has got")
+    .option("--verbose", "also each part that the webhook adds to a pod, and why")
     .option("--diff", "also the difference, line by line")
     .option("--settings", "also every setting with its value or default");
   for (const option of injectOptions()) command.addOption(option);
   return command.action((what: string[], flags: Flags) =>
     runCommand(async () => {
+      if (what.some((one) => one.trim() === "")) throw new Problem("an argument is empty: name a file or a pod");
+      const sources = what.map((one) => (isFile(one) ? readSource(one) : one));
+      const files = sources.filter((source) => typeof source !== "string");
+      const inFiles = files.flatMap(itemsOf).map(({ object }) => object);
       const explanations: Explanation[] = [];
-      const skipped: string[] = [];
-      for (const one of what) {
-        if (one.trim() === "") throw new Problem("an argument is empty: name a file or a pod");
-        const source = isFile(one) ? readSource(one) : undefined;
-        explanations.push(...(source === undefined ? [await fromCluster(one, flags)] : fromFile(source, flags)));
-        skipped.push(...[source && lacksPods(source)].flatMap((why) => why ?? []));
-      }
-      if (explanations.length === 0) throw new Problem(`there is nothing to explain: ${skipped.join("; ")}`);
-      for (const why of skipped) process.stderr.write(`! ${harmless(why)}\n`);
-      const style = { diff: flags.diff === true, settings: flags.settings === true };
+      for (const source of sources)
+        explanations.push(
+          ...(typeof source === "string" ? [await fromCluster(source, flags)] : await fromFile(source, inFiles, flags)),
+        );
+      const whyLacking = (some: readonly Source[]): string[] => some.flatMap((file) => lacksPods(file) ?? []);
+      if (explanations.length === 0) throw new Problem(`there is nothing to explain: ${whyLacking(files).join("; ")}`);
+      for (const why of whyLacking(files.filter((file) => !hasContext(file)))) process.stderr.write(`! ${harmless(why)}\n`);
+      const style = { diff: flags.diff === true, settings: flags.settings === true, verbose: flags.verbose === true };
       print(explanations.flatMap((one, index) => [...(index === 0 ? [] : [""]), ...renderExplanation(one, style, colorsFor())]));
       return explanations.some(({ errors, refusal, isAssumed }) => errors.length > 0 || (refusal !== undefined && !isAssumed))
         ? EXIT.refused
@@ -56,17 +61,23 @@ export function explainCommand(): Command {
   );
 }
 
+/** Whether the file has objects that matter for the workloads of other files. */
+const hasContext = (file: Source): boolean =>
+  itemsOf(file).some(({ object }) => ["Service", "Secret", "ConfigMap"].includes(String(object.kind)));
+
 const isFile = (what: string): boolean =>
   what === "-" || existsSync(what) || /\.(ya?ml|json)$/i.test(what) || !NAME_IN_CLUSTER.test(what);
 
 /** NAME, NAMESPACE/GROUP or KIND/NAME. Other texts with a slash are paths. */
 const NAME_IN_CLUSTER = /^([^/]*|\w[\w.-]*\/[a-z0-9][a-z0-9.-]*)$/;
 
-function fromFile(source: Source, flags: Flags): Explanation[] {
+/** @param inFiles the objects of all files */
+async function fromFile(source: Source, inFiles: readonly JsonObject[], flags: Flags): Promise<Explanation[]> {
   const context = offlineContext(flags.namespace ?? "default", flags);
-  return itemsOf(source).flatMap(({ object, what, shape }) =>
+  const explanations = itemsOf(source).flatMap(({ object, what, shape }) =>
     shape === undefined ? [] : [explainObject(object, what, shape, context)],
   );
+  return await Promise.all(explanations.map(async (one) => ({ ...one, outlook: await outlookOf(one, inFiles) })));
 }
 
 async function fromCluster(text: string, flags: Flags): Promise<Explanation> {

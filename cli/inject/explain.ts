@@ -16,6 +16,7 @@ import type { Colors } from "../terminal.ts";
 import { assumeAdoption } from "./as-adopted.ts";
 import { diffLines } from "./diff.ts";
 import type { Shape } from "./documents.ts";
+import type { Foreseen } from "./foreseen.ts";
 import { numberMistakes } from "./number-mistakes.ts";
 import { byPart, described, WHY } from "./patch-parts.ts";
 import { uninject } from "./uninject.ts";
@@ -32,6 +33,11 @@ export interface Explanation {
   readonly refusal?: string | undefined;
   /** it explains a command that the user may run, so a refusal is not one of the file */
   readonly isAssumed?: boolean;
+  /** for a workload of a file that is accepted: how it would be stored, and where */
+  readonly admitted?: JsonObject;
+  readonly namespace?: string;
+  /** what follows from the other objects of the files */
+  readonly outlook?: readonly Foreseen[] | undefined;
   readonly before: JsonObject;
   readonly after: JsonObject;
 }
@@ -59,7 +65,8 @@ function explainAdmission(
   oldObject?: JsonObject,
 ): Explanation {
   const own = shape.kind === "Workload" ? injectWorkload(object, { ...withAssumedPool(object, context), oldObject }) : undefined;
-  const template = asObject(at(patched(object, own?.operations ?? []), ...shape.podPath)) ?? {};
+  const admitted = patched(object, own?.operations ?? []);
+  const template = asObject(at(admitted, ...shape.podPath)) ?? {};
   const pod = injectPod(template, context);
   const skipped = pod.skipped !== undefined;
   const whySkipped = pod.skipped === "runs-to-its-end" ? NO_MEMBER : "not changed (it has no annotation of redis-ha)";
@@ -81,6 +88,7 @@ function explainAdmission(
     ...unchanged,
     heading: skipped ? `${what}: ${whySkipped}` : `${what}: what the webhook would add to each of its pods`,
     operations: pod.operations,
+    ...(!skipped && { admitted, namespace: context.namespace }),
     warnings,
     after: patched(template, pod.operations),
   };
@@ -150,25 +158,47 @@ function settingsLines(pod: JsonObject, namespace: string): string[] {
 export interface ExplainStyle {
   readonly diff: boolean;
   readonly settings: boolean;
+  /** also each part that the webhook adds to a pod */
+  readonly verbose: boolean;
 }
 
 export function renderExplanation(explanation: Explanation, style: ExplainStyle, colors: Colors): string[] {
-  const { heading, settings, operations, warnings, errors, refusal, before, after } = explanation;
+  const { heading, settings, operations, warnings, errors, refusal, before, after, outlook = [] } = explanation;
+  const foreseen = (kind: Foreseen["kind"]): string[] => outlook.filter((one) => one.kind === kind).map(({ text }) => text);
   return [
     colors.bold(heading),
+    ...verdictLines(explanation, colors),
     ...errors.map((error) => `  ${colors.red("error:")} ${error}`),
+    ...foreseen("waits").map((text) => `  ${colors.red("!")} ${text}`),
+    ...foreseen("changes").map((text) => `  - ${text}`),
     ...warnings.map((warning) => `  ${colors.yellow("!")} ${warning}`),
     ...(refusal?.split("\n") ?? []),
+    ...foreseen("unchecked").map((text) => colors.dim(`  not checked: ${text}`)),
     ...(style.settings && settings !== undefined
       ? ["", ...settings.map((line) => (line.includes("(default)") ? colors.dim(line) : line))]
       : []),
-    ...byPart(operations).flatMap(([part, own]) => [
-      "",
-      `  ${colors.bold(part)}  ${colors.dim(WHY[part])}`,
-      ...[...new Set(own.flatMap(described))].map((line) => `    ${line}`),
-    ]),
+    ...(style.verbose ? partLines(operations, colors) : partNames(operations, colors)),
     ...(style.diff ? diff(before, after, colors) : []),
   ];
+}
+
+function verdictLines({ errors, refusal, outlook, isAssumed }: Explanation, colors: Colors): string[] {
+  if (errors.length > 0 || refusal !== undefined) return [`  verdict: ${colors.red("refused")}`];
+  if (outlook === undefined) return [];
+  if (outlook.some(({ kind }) => kind === "waits")) return [`  verdict: ${colors.yellow("accepted, but it then waits for you")}`];
+  return [`  verdict: ${colors.green(isAssumed === true ? "it becomes a group" : "accepted")}`];
+}
+
+const partLines = (operations: readonly Operation[], colors: Colors): string[] =>
+  byPart(operations).flatMap(([part, own]) => [
+    "",
+    `  ${colors.bold(part)}  ${colors.dim(WHY[part])}`,
+    ...[...new Set(own.flatMap(described))].map((line) => `    ${line}`),
+  ]);
+
+function partNames(operations: readonly Operation[], colors: Colors): string[] {
+  const parts = byPart(operations).map(([part]) => part);
+  return parts.length === 0 ? [] : [colors.dim(`  added parts: ${parts.join(", ")}. --verbose shows them`)];
 }
 
 function diff(before: JsonObject, after: JsonObject, colors: Colors): string[] {

@@ -329,7 +329,14 @@ export class Group {
       scale: this.#scales.of(facts),
       foreignReplicas: this.#foreignReplicas.of(facts),
     };
-    return { ...facts, userRecord: this.#userKeeper.of(facts), ...ofOthers, ...this.#podEvents.of(facts, this.#memory) };
+    const leftOutServices = this.#objects.leftOutServices(facts);
+    return {
+      ...facts,
+      leftOutServices,
+      userRecord: this.#userKeeper.of(facts),
+      ...ofOthers,
+      ...this.#podEvents.of(facts, this.#memory),
+    };
   }
 
   #record(timeline: Timeline): void {

@@ -91,6 +91,10 @@ export class GroupObjects {
     return this.#system.logins;
   }
 
+  leftOutServices(facts: GroupFacts): GroupFacts["leftOutServices"] {
+    return this.#furtherServices.leftOut(facts);
+  }
+
   get #masterService(): ServiceFact | undefined {
     const { source } = this.#options;
     return source.masterService(source.masterServiceName());

@@ -11,9 +11,10 @@ import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, LEADS_TO, MARK, masterServiceName } from "../../model/names.ts";
 import { hostnameIn } from "../../model/pod-hostname.ts";
 import type { GroupSettings } from "../../model/settings.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { isHeadless, listsPort, selectsWorkload } from "./master-service.ts";
+import { consents, isHeadless, listsPort, selectsWorkload } from "./master-service.ts";
+import { isOfSameWorkload, servesThrough } from "./other-pods.ts";
 import { readPlainNames } from "./plain-names.ts";
 import { takeOver } from "./take-over.ts";
 
@@ -63,6 +64,7 @@ export const keepsAllPods = ({ metadata }: Service): boolean => metadata?.annota
 /** Returns the Services that send writing clients to the workload's Redis, the most likely one first. Pure. */
 export function rankServices(services: readonly Service[], cluster: string, pods: readonly PodFact[]): Service[] {
   const rank = (service: Service): number =>
+    (service.metadata?.name === masterServiceName(cluster) ? 0 : 8) +
     (isHeadless(service) ? 4 : 0) +
     (service.spec?.selector?.[POD_NAME_LABEL] === undefined ? 2 : 0) +
     (service.metadata?.name === cluster ? 0 : 1);
@@ -70,9 +72,6 @@ export function rankServices(services: readonly Service[], cluster: string, pods
     .filter((service) => listsPort(service, pods) && !isForReading(service) && !keepsAllPods(service))
     .sort((a, b) => rank(a) - rank(b) || ((a.metadata?.name ?? "") < (b.metadata?.name ?? "") ? -1 : 1));
 }
-
-/** The name of a pod without its ordinal, or without the hash and the random end that a Deployment adds. */
-const workloadOf = (pod: string): string => placeInStatefulSet(pod)?.set ?? pod.replace(/(-[a-z0-9]+)?-?[a-z0-9]{5}$/, "");
 
 export class ExistingService {
   readonly #options: GroupOptions;
@@ -96,14 +95,18 @@ export class ExistingService {
   async #search(pods: readonly PodFact[]): Promise<string | undefined> {
     const { kube, group, source } = this.#options;
     const byDefault = masterServiceName(group.cluster);
-    const isCandidate = (service: Service): boolean =>
-      service.metadata?.name === byDefault ||
+    const leadsHere = (service: Service): boolean =>
       selectsWorkload({ service, byAnnotation: true, pods, selectsGroup: source.selectsPod });
+    const isMeantForGroup = (service: Service): boolean =>
+      service.metadata?.name === byDefault && consents({ group, service, byAnnotation: false, pods });
+    const isCandidate = (service: Service): boolean => isMeantForGroup(service) || leadsHere(service);
     const services = await listTrimmed(kube, PATH.services(group.namespace), { labelSelector: `!${LABEL.cluster}` }, isCandidate);
-    if (services.some(({ metadata }) => metadata?.name === byDefault)) return undefined;
+    if (services.some(isMeantForGroup)) return undefined;
     const ranked = rankServices(services, group.cluster, pods);
     const [best] = ranked;
     if (best === undefined || (await selectsOthers(this.#options, best, pods))) return undefined;
+    // No Service with a cluster IP can be made beside a headless one that has the default name.
+    if (best.metadata?.name === byDefault && isHeadless(best)) return byDefault;
     const following = await this.#takeHeadless(best, ranked.filter(isHeadless), pods);
     return following === best ? undefined : best.metadata?.name;
   }
@@ -130,16 +133,11 @@ export class ExistingService {
 }
 
 /** Whether the Service also selects pods of another workload, which would lose their clients. */
-export async function selectsOthers(
-  { kube, group }: GroupOptions,
-  { spec }: Service,
-  pods: readonly PodFact[],
-): Promise<boolean> {
-  const own = new Set(pods.map(({ name }) => workloadOf(name)));
-  const query = { labelSelector: selectorText({ matchLabels: spec?.selector ?? {} }) };
+export async function selectsOthers({ kube, group }: GroupOptions, service: Service, pods: readonly PodFact[]): Promise<boolean> {
+  const query = { labelSelector: selectorText({ matchLabels: service.spec?.selector ?? {} }) };
   let found = false;
-  await listTrimmed<Pod>(kube, PATH.pods(group.namespace), query, ({ metadata }) => {
-    found ||= !own.has(workloadOf(metadata?.name ?? ""));
+  await listTrimmed<Pod>(kube, PATH.pods(group.namespace), query, (pod) => {
+    found ||= !isOfSameWorkload(pod, pods) && servesThrough(service, pod);
     return false;
   });
   return found;

@@ -99,7 +99,7 @@ export function selectsWorkload({
  * - Its master record names a pod of the group.
  * - It has the default name and redis-ha's `managed-by` label.
  */
-function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
+export function consents({ group, service, byAnnotation, pods }: Omit<Asked, "selectsGroup" | "endpointsByHand">): boolean {
   const { annotations, labels } = service.metadata ?? {};
   if (annotations?.[ANNOTATION.cluster] === group.cluster || ownerOf(service) === group.cluster) return true;
   const record = serviceFact(service)?.record;

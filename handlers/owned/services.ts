@@ -169,7 +169,9 @@ export class GroupServices {
     // Create only the Service with the default name. The user must create a Service that is named in `master-service`:
     // `helm install` would fail if redis-ha had created that Service first.
     if (!byAnnotation && (await createObject(kube, group, "Service", name, { spec: master.spec }))) return "created";
-    return await takeOver(kube, group, { name, byAnnotation, pods, selectsGroup: source.selectsPod, former });
+    // Many charts call their Service `NAME-master`. An adoption takes it like one with any other name.
+    const isChosen = byAnnotation || (settings.masterService === name && settings.adoption !== undefined);
+    return await takeOver(kube, group, { name, byAnnotation: isChosen, pods, selectsGroup: source.selectsPod, former });
   }
 
   /**

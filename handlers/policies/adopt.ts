@@ -33,6 +33,7 @@ import { beforeAdoption, carryOver } from "./carry-over.ts";
 import { followersOf, withinMemory } from "./copies/in-adoption.ts";
 import { adopter, comparedMember, comparedOutsider, heir } from "./copy-pair.ts";
 import { unlessEmptied } from "./emptied-source.ts";
+import { waitForServices } from "./left-out-services.ts";
 import { isLeftOver, knownPool, newestClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { toStartEmpty, waitForLogin, wouldLockOut } from "./plain-login.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
@@ -114,6 +115,8 @@ function copyAndTakeOver({ facts, found, memory }: Context, source: OutsiderFact
   // The roll-out deletes the plain pod right after the hand-over, and with it the only complete files.
   if (dataState(successor.redis) !== "on-disk")
     return waiting(REASON.Adopting, `${nameOf(successor.member)} writes its append-only file, while ${source.pod} keeps serving`);
+  const forServices = waitForServices(facts, source.pod);
+  if (forServices !== undefined) return forServices;
   // A hand-over pauses writes. Do not start it while the replica is far behind, or right after a failed try.
   const isBehind = hasCaughtUp(memory.offsets, successor.redis, plain) !== true;
   if (isBehind || facts.at < memory.handoverNotBefore) return { actions: [], state: "waiting", stop: true };

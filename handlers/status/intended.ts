@@ -21,7 +21,7 @@ export function intendedOf(facts: GroupFacts, plan: Plan | undefined, workloadsW
   const hasSuccessor = facts.leaving !== undefined && facts.outsiders.some(({ terminating }) => !terminating);
   if (hasSuccessor && !isStalled && findMaster(facts).kind === "confirmed") return ending(facts, pods);
   if (findMaster(facts).kind === "confirmed") return isStalled ? undefined : growing(facts);
-  return adopting(facts, isStalled);
+  return adopting(facts, plan, isStalled);
 }
 
 /** The plain Redis that has the clients, if it answers. */
@@ -54,7 +54,10 @@ function ending(facts: GroupFacts, pods: readonly MemberFact[]): Intended {
   return { condition: "leaving", progress: `pod ${pod}, which runs without redis-ha, ${step}` };
 }
 
-function adopting(facts: GroupFacts, isStalled: boolean): Intended | undefined {
+const hasObstacle = ({ comparison }: GroupFacts): boolean =>
+  comparison?.result?.differences.some(({ verdict }) => verdict === "block") === true;
+
+function adopting(facts: GroupFacts, plan: Plan | undefined, isStalled: boolean): Intended | undefined {
   const record = facts.masterService?.record;
   if (record !== undefined && !isClaim(record)) return undefined;
   // A stalled adoption is no outage.
@@ -64,8 +67,8 @@ function adopting(facts: GroupFacts, isStalled: boolean): Intended | undefined {
     return restarts ? { condition: "adopting", progress: "the server restarts as the group's first pod" } : undefined;
   }
   const copier = redisUp(facts).find(({ redis }) => facts.outsiders.some(({ address }) => sameAddress(redis.master, address)));
-  const isBlocked = facts.comparison?.result?.differences.some(({ verdict }) => verdict === "block") === true;
-  if (isBlocked) return { condition: "adopting", progress: `clients still use ${serving}, and the adoption waits for you` };
+  if (plan?.notices.some(({ reason }) => reason === REASON.AdoptionBlocked) === true || hasObstacle(facts))
+    return { condition: "adopting", progress: `clients still use ${serving}, and the adoption waits for you` };
   const step =
     copier === undefined
       ? "the group's first pod has not begun to copy"

@@ -2,8 +2,11 @@
 import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, LEADS_TO } from "../names.ts";
 import { shell } from "../shell.ts";
-import { change, say } from "./advice.ts";
+import { change, say, type Wording } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
+
+const annotateServices = (namespace: string, services: readonly string[], annotations: readonly string[]): Wording =>
+  inNamespace(namespace, "annotate --overwrite service", ...services.map((name) => shell`${name}`), ...annotations);
 
 export const ON_SERVICES = {
   // The handlers watch only Services with the label.
@@ -13,6 +16,15 @@ export const ON_SERVICES = {
     const label = inNamespace(namespace, `label service ${names} ${shell`${LABEL.cluster}=${cluster}`}`);
     return say`lead ${services.length > 1 ? "them" : "it"} to the master, and then let the clients reconnect: ${annotate} && ${label}`;
   }),
+  // On a cluster of many tenants, the handlers may change only a Service that names the group.
+  letServicesFollow: change(({ namespace, cluster }: GroupId, services: readonly string[]) => {
+    const annotations = [`${LEADS_TO.key}=${LEADS_TO.master}`, shell`${`${ANNOTATION.cluster}=${cluster}`}`];
+    return say`If only the master is to get those clients, run: ${annotateServices(namespace, services, annotations)}`;
+  }),
+  keepAllPods: change(
+    (namespace: string, services: readonly string[]) =>
+      say`If they write nothing there, run: ${annotateServices(namespace, services, [`${LEADS_TO.key}=${LEADS_TO.allPods}`])}`,
+  ),
   giveServiceToGroup: change(({ namespace, cluster }: GroupId, service: string) => {
     const annotate = inNamespace(namespace, shell`annotate service ${service} ${`${ANNOTATION.cluster}=${cluster}`} --overwrite`);
     return say`to give it to the group, run: ${annotate}`;

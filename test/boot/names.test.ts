@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseBootReport } from "../../model/boot-report.ts";
 import { ENV, INJECTED, PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
+import { NEEDED_COMMANDS } from "../../model/needed-commands.ts";
 import { RULES, replicaPassword, USER } from "../../model/users.ts";
 import { busyboxBinary } from "../servers/install.ts";
 
@@ -161,4 +162,10 @@ describe("names", () => {
       appendonly: false,
     });
   });
+});
+
+test("explain knows the commands that the boot script forbids to rename", async () => {
+  const script = await readFile(join(boot, "acl.sh"), "utf8");
+  const lines = /needed_commands\(\) \{\n.*<<END\n([\s\S]*?)\nEND/.exec(script)?.[1]?.split("\n") ?? [];
+  expect([...new Set(lines.map((line) => line.split(" ")[0])), "acl"]).toEqual(NEEDED_COMMANDS);
 });

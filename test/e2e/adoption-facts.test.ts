@@ -2,9 +2,9 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION } from "../../model/names.ts";
+import { ANNOTATION, LABEL, REDIS_PORT } from "../../model/names.ts";
 import { PASSWORD } from "../adoption-table.ts";
-import { type Cache, type Manifest, nameOf, ON_CLAIMS } from "../advice/cache.ts";
+import { type Cache, type Manifest, nameOf, ON_CLAIMS, REDIS_7 } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
 import { untilAdvised, untilPassed, untilPrinted } from "../advice/printed.ts";
 import { sideBySide } from "../advice/rows.ts";
@@ -18,6 +18,24 @@ async function createLogin({ k8s, namespace }: Cache, word: string): Promise<voi
 async function expectGroup(cache: Cache, pods = 1): Promise<void> {
   await cache.untilRolledOut(pods);
   await cache.expectMended();
+}
+
+const SERVICE = { selector: { app: "cache" }, ports: [{ port: REDIS_PORT }] };
+
+async function untilFollows(cache: Cache, service: string): Promise<void> {
+  await untilPrinted(() => cache.kubectl("get", "service", service, "-o", "jsonpath={.spec.selector}"), LABEL.instance);
+  await untilPrinted(cache.events, "Adopted:");
+}
+
+async function adoptWithSharedService(cache: Cache): Promise<void> {
+  await cache.startPlain();
+  await cache.kubectl("run", "other", `--image=${REDIS_7}`, "--image-pull-policy=IfNotPresent", "--labels=part=shop");
+  await cache.change("patch", "-p", JSON.stringify({ spec: { template: { metadata: { labels: { part: "shop" } } } } }));
+  const [plain] = await cache.untilRolledOut(1);
+  await cache.fill();
+  await cache.applyObject("v1", "Service", "shared", { ...SERVICE, selector: { part: "shop" } });
+  await cache.adopt();
+  await untilPrinted(cache.status, `clients still use ${nameOf(plain)}, and the adoption waits for you`);
 }
 
 /** The variables of the group would log the client in. */
@@ -87,6 +105,34 @@ sideBySide("an adoption asks", 3, {
     await cache.adopt();
     await follow(ADVICE.giveRunningPassword(cache.workload, "cache-1"), cache.events, { before: `PASSWORD='${PASSWORD}'` });
     await expectGroup(cache, 2);
+  },
+
+  async "a Service with the default name, and the pod of a finished Job"(cache) {
+    await cache.applyObject("v1", "Service", "cache-master", SERVICE);
+    const containers = [{ name: "backup", image: REDIS_7, imagePullPolicy: "IfNotPresent", command: ["true"] }];
+    const template = { metadata: { labels: SERVICE.selector }, spec: { restartPolicy: "Never", containers } };
+    await cache.startPlain();
+    await cache.applyObject("batch/v1", "Job", "backup", { template });
+    await cache.kubectl("wait", "--for=condition=Complete", "job/backup", "--timeout=5m");
+    await cache.adopt();
+    for (const service of ["cache", "cache-master"]) await untilFollows(cache, service);
+    await cache.kubectl("delete", "job", "backup");
+    await expectGroup(cache);
+  },
+
+  async "a Service that also selects another pod, and is to lead to the master"(cache) {
+    await adoptWithSharedService(cache);
+    await follow(ADVICE.letServicesFollow(cache.group, ["shared"]), cache.status);
+    await untilFollows(cache, "shared");
+    cache.service = "shared";
+    await expectGroup(cache);
+  },
+
+  async "a Service that also selects another pod, and is to stay"(cache) {
+    await adoptWithSharedService(cache);
+    await follow(ADVICE.keepAllPods(cache.namespace, ["shared"]), cache.status);
+    await expectGroup(cache);
+    expect(await cache.kubectl("get", "service", "shared", "-o", "jsonpath={.spec.selector}")).toBe('{"part":"shop"}');
   },
 
   async "a halted adoption"(cache) {

@@ -358,3 +358,22 @@ a plain Redis whose password is in no manifest:
       plan: []
       says: [Adopting]
       because: ["refuses the group's password", create secret generic, "redis-ha.io/auth=secret:"]
+
+the hand-over waits for a Service that cannot follow the master:
+  about: replicas come only after the hand-over, and that Service would send writes to them
+  rounds:
+    - redis: { a: replica f 500 }
+      sentinels: { a: idle }
+      service: {}
+      outside: { f: master 500 no-report }
+      leftOutServices: unread
+      plan: []
+      says: [Adopting]
+    - at: 1s
+      leftOutServices: [{ name: shared, why: it also selects pods of another workload }]
+      plan: []
+      says: [AdoptionBlocked]
+      because: [f keeps serving, service shared redis-ha.io/leads-to=master, service shared redis-ha.io/leads-to=all-pods]
+    - at: 2s
+      leftOutServices: []
+      plan: [adopt f by a epoch 0]

@@ -41,6 +41,7 @@ export interface Situation {
   readonly epochHeard?: number;
   readonly loginsPending?: boolean;
   readonly hasPassword?: boolean;
+  readonly leftOutServices?: GroupFacts["leftOutServices"];
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -116,6 +117,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     loginsPending: situation.loginsPending ?? false,
     hasPassword: situation.hasPassword ?? false,
+    leftOutServices: situation.leftOutServices,
     outsidersUnread: situation.outsideUnread ?? false,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,
     masterService,

@@ -40,6 +40,8 @@ const OPTION = /--requirepass[ \t]+(?:\\\n\s*)?((?:"[^"]*"|'[^']*'|\$\([^()]*\)|
 const STARTS_SERVER = /(?:redis|valkey)-server\b/;
 const CONFIG_FILE = /(?:^|-server[\s\\]+["']?)(\/[\w./-]+\.conf)\b/;
 
+export const configFileOf = (server: ServerInPod): string | undefined => CONFIG_FILE.exec(wordsOf(server).join(" "))?.[1];
+
 /** Returns undefined if the server has a password that cannot be traced, such as one that a script computes. */
 export function passwordSource(server: ServerInPod): PasswordSource | undefined {
   const given = ofOption(server);
@@ -50,7 +52,7 @@ export function passwordSource(server: ServerInPod): PasswordSource | undefined 
   }
   const line = wordsOf(server).join(" ");
   const image = asString(field(server.container, "image")) ?? "";
-  const file = CONFIG_FILE.exec(line)?.[1];
+  const file = configFileOf(server);
   const mounted = file === undefined ? [] : filePlaces(server, file, "config");
   const config = file === undefined || mounted.length > 0 ? mounted : ofWrittenConfig(server, file);
   // A server that is started directly ignores variables. In envFrom they may be meant for other programs.
@@ -216,7 +218,10 @@ export function filePlaces({ pod, container }: ServerInPod, path: string, format
 }
 
 /** The innermost mount that contains `path`. */
-function mountOf(container: JsonObject, path: string): { readonly object: JsonObject; readonly folder: string } | undefined {
+export function mountOf(
+  container: JsonObject,
+  path: string,
+): { readonly object: JsonObject; readonly folder: string } | undefined {
   return objects(field(container, "volumeMounts"))
     .map(({ object }) => ({ object, folder: (asString(field(object, "mountPath")) ?? "").replace(/\/$/, "") }))
     .filter(({ folder }) => `${path}/`.startsWith(`${folder}/`))

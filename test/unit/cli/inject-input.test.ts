@@ -45,9 +45,9 @@ describe.each(["explain", "inject", "uninject"] as const)("%s", (command) => {
   });
 
   test("a file without a workload is named, and the other files are read", async () => {
-    const { code, out, err } = await run(command, [SERVICE, GROUP]);
+    const { code, out, err } = await run(command, [SERVICE.replace("kind: Service", "kind: Role"), GROUP]);
     expect([code, out.includes("Deployment")]).toEqual([EXIT.ok, true]);
-    expect(err).toContain("0.yaml has no Deployment, StatefulSet or Pod, only: Service other");
+    expect(err).toContain("0.yaml has no Deployment, StatefulSet or Pod, only: Role other");
   });
 
   test("UTF-16 and a byte order mark give the same result", async () => {
@@ -102,7 +102,8 @@ test.each(["replicas: 3", "containerPort: 6379"])("explain refuses %s in quotes,
 });
 
 test("explain says what the added containers request", async () => {
-  expect((await run("explain", [GROUP])).out).toMatch(
+  expect((await run("explain", [GROUP])).out).not.toContain("redis-ha-sentinel");
+  expect((await run("explain", [GROUP], "--verbose")).out).toMatch(
     /redis-ha-sentinel .*requests cpu 20m and memory 32Mi, limits memory 128Mi/,
   );
 });
@@ -147,4 +148,46 @@ test("the webhook warns of a mistyped prefix, and not of another program's annot
   expect(warnings.filter((text) => /did you mean|maxmemory/.test(text))).toEqual([
     "redisha.io/tls has no effect: did you mean redis-ha.io/tls?",
   ]);
+});
+
+describe("explain reads the other objects of the files", () => {
+  const object = (kind: string, name: string, rest: object): string =>
+    stringify({ apiVersion: "v1", kind, metadata: { name }, ...rest });
+  const service = (name: string): string =>
+    object("Service", name, { spec: { selector: { app: "jobs" }, ports: [{ port: 6379 }] } });
+  const login = (word: string): string => object("Secret", "login", { data: { word: btoa(word) } });
+  const conf = (text: string): string => object("ConfigMap", "conf", { data: { "redis.conf": text } });
+  const alike = (kind: string): string =>
+    object(kind, "web", {
+      spec: { template: { metadata: { labels: { app: "jobs" } }, spec: { containers: [{ name: "web" }] } } },
+    });
+  const env = [{ name: "REDIS_PASSWORD", valueFrom: { secretKeyRef: { name: "login", key: "word" } } }];
+  const BY_OPTION = manifest({}, { args: ["--requirepass", "$(REDIS_PASSWORD)"], env });
+  const BY_FILE = manifest(
+    {},
+    { args: ["/conf/redis.conf"], env, volumeMounts: [{ name: "conf", mountPath: "/conf" }] },
+    { volumes: [{ name: "conf", configMap: { name: "conf" } }] },
+  );
+  const [WORKS, WAITS] = ["verdict: it becomes a group", "verdict: accepted, but it then waits for you"];
+
+  test.each<[says: string, verdict: string, documents: string[]]>([
+    ["the group has no password", WORKS, [BY_OPTION, login("")]],
+    ["the password in Secret login, key word", WORKS, [BY_OPTION, login("hunter2")]],
+    ["not checked: the password, because Secret login is not in the files", WORKS, [BY_OPTION]],
+    ["the password in ConfigMap conf, key redis.conf", WORKS, [BY_FILE, login("other"), conf("requirepass hunter2")]],
+    ["renames CONFIG", WAITS, [BY_FILE, conf('rename-command FLUSHALL ""\nrename-command CONFIG ""')]],
+    ["redis-ha.io/port=7000", WAITS, [BY_FILE, conf("port 7000")]],
+    ["dir /tmp, which is on no volume", WORKS, [BY_FILE, conf("dir /tmp")]],
+    ["not checked: Services, because the files have none", WORKS, [manifest({})]],
+    ["Service jobs-master leads to the master", WORKS, [manifest({}), service("jobs-master"), alike("Job")]],
+    ["service jobs redis-ha.io/leads-to=master", WAITS, [manifest({}), service("jobs"), alike("Deployment")]],
+    ["spec.hostNetwork", "verdict: refused", [manifest({}, {}, { hostNetwork: true })]],
+  ])("%s", async (says, verdict, documents) => {
+    for (const files of [documents, [documents.join("---\n")]]) {
+      const { out, err } = await run("explain", files, "-n", "shop");
+      expect([out, err]).toEqual([expect.stringContaining(says), ""]);
+      expect(out).toContain(verdict);
+      expect(out).not.toContain("hunter2");
+    }
+  });
 });

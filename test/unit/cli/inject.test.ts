@@ -180,7 +180,7 @@ describe("uninject", () => {
 });
 
 describe("explain", () => {
-  const style = { diff: false, settings: false };
+  const style = { diff: false, settings: false, verbose: true };
 
   test("a file: each part that will be injected is listed", () => {
     const [item] = itemsOf(source(inject(DEPLOYMENT, { annotations: annotationsOf("cache", []) }).text));
@@ -198,7 +198,7 @@ describe("explain", () => {
     const pod = { ...injected(redisPod()), status: { phase: "Running" } };
     const explanation = explainPod(pod);
     expect(explanation.heading).toContain("injected by version 0.1.0 at 2026-11-22T12:00:00.000Z");
-    const text = renderExplanation(explanation, { diff: true, settings: true }, PLAIN).join("\n");
+    const text = renderExplanation(explanation, { diff: true, settings: true, verbose: false }, PLAIN).join("\n");
     expect(text).toContain("+     - name: redis-ha-boot");
     expect(text).toContain("redis-ha.io/cluster: cache");
     expect(text).toContain("redis-ha.io/down-after: (default) 5s");

@@ -2,7 +2,8 @@
 import { expect, test } from "vitest";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { ExistingService, rankServices, withTakenService } from "../../../handlers/owned/existing-service.ts";
-import type { Service } from "../../../kube/types.ts";
+import { servesThrough } from "../../../handlers/owned/other-pods.ts";
+import type { Pod, Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
@@ -49,4 +50,43 @@ test.for([
   const source = { service: () => own, masterServiceName: () => "cache-master", selectsPod: () => true };
   const options = { kube, source, group: { namespace: "shop", cluster: "cache" } } as unknown as GroupOptions;
   expect((await new ExistingService(options).addTo(settings, ADOPTED)).masterService).toBe(found);
+});
+
+const OF_CACHE = ADOPTED.map((pod): PodFact => ({ ...pod, workload: { kind: "deployment", name: "cache" } }));
+
+function podOf(kind: string, owner: string, more: Pod = {}): Pod {
+  const ownerReferences = [{ apiVersion: "v1", kind, name: owner, uid: owner, controller: true }];
+  return { metadata: { name: `${owner}-x2x4z`, labels: { "pod-template-hash": "5d8f" }, ownerReferences }, ...more };
+}
+
+async function masterServiceAmong(services: readonly Service[], pods: readonly Pod[]): Promise<string | undefined> {
+  const kube = { list: async (path: string) => ({ items: path.endsWith("/services") ? services : pods }) };
+  const selectsPod = ({ app }: Record<string, string>): boolean => app === "cache";
+  const source = { service: () => undefined, masterServiceName: () => "cache-master", selectsPod };
+  const options = { kube, source, group: { namespace: "shop", cluster: "cache" } } as unknown as GroupOptions;
+  return (await new ExistingService(options).addTo(settings, OF_CACHE)).masterService;
+}
+
+test.for<[string, Pod, string | undefined]>([
+  ["the plain pod", podOf("ReplicaSet", "cache-5d8f"), "cache"],
+  ["the pod of a Job", podOf("Job", "backup-29980800"), "cache"],
+  ["an evicted pod", podOf("ReplicaSet", "web-5d8f", { status: { phase: "Failed" } }), "cache"],
+  ["another Deployment's pod", podOf("ReplicaSet", "web-5d8f"), undefined],
+  ["another owner's pod whose name looks alike", podOf("DaemonSet", "cache"), undefined],
+])("a Service that selects %s", async ([, pod, taken]) => {
+  expect(await masterServiceAmong([service("cache")], [pod])).toBe(taken);
+});
+
+test("a port with a name does not lead to pods that lack it", () => {
+  const byName = service("cache", { ports: [{ port: 6379, targetPort: "redis" }] });
+  const web = (name: string): Pod =>
+    podOf("ReplicaSet", "web-5d8f", { spec: { containers: [{ name: "web", ports: [{ name, containerPort: 80 }] }] } });
+  expect([servesThrough(byName, web("http")), servesThrough(byName, web("redis"))]).toEqual([false, true]);
+});
+
+test.for([
+  ["leads to this Redis", "cache", "cache-master"],
+  ["belongs to another application", "other", "cache"],
+] as const)("a user's Service with the default name that %s", async ([, app, taken]) => {
+  expect(await masterServiceAmong([service("cache"), service("cache-master", { selector: { app } })], [])).toBe(taken);
 });

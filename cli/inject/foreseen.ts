@@ -1,0 +1,10 @@
+/** One thing that `explain` says about a future group. */
+export interface Foreseen {
+  /**
+   * - "changes": what the user gets.
+   * - "waits": the group does not come about until the user acts. The text says how.
+   * - "unchecked": only the cluster or the running server can tell.
+   */
+  readonly kind: "changes" | "waits" | "unchecked";
+  readonly text: string;
+}

@@ -1,0 +1,49 @@
+/** Foresees a group's password from the Secrets and ConfigMaps of the files, as the handlers read it. Never shows a password. */
+import { type ReadKey, UnknownPassword } from "../../handlers/secrets/container-password.ts";
+import { choosePassword } from "../../handlers/secrets/password-readings.ts";
+import { ANNOTATION, secretName } from "../../model/names.ts";
+import type { GroupSettings } from "../../model/settings.ts";
+import type { JsonObject } from "../../webhook/json.ts";
+import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
+import type { Foreseen } from "./foreseen.ts";
+import { keyOf, objectOf } from "./keys-in-files.ts";
+
+const NONE: Foreseen = { kind: "changes", text: "the group has no password" };
+const passwordIn = (where: string): Foreseen => ({ kind: "changes", text: `clients log in with the password in ${where}` });
+const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
+  kind: "unchecked",
+  text: `the password, because ${kind} ${name} is not in the files`,
+});
+
+export async function passwordOutlook(
+  server: ServerInPod,
+  { auth, cluster }: GroupSettings,
+  objects: readonly JsonObject[],
+): Promise<Foreseen[]> {
+  if (auth.kind === "none") return [NONE];
+  if (auth.kind === "generated") return [passwordIn(`the new Secret ${secretName(cluster)}`)];
+  if (auth.kind === "container") return [await ofContainer(server, objects)];
+  return [ofSecret({ kind: "Secret", name: auth.name, key: auth.key, optional: false }, objects)];
+}
+
+function ofSecret(reference: KeyReference, objects: readonly JsonObject[]): Foreseen {
+  if (objectOf(reference, objects) === undefined) return notInFiles(reference);
+  const where = `Secret ${reference.name}, key ${reference.key}`;
+  if ((keyOf(reference, objects) ?? "") !== "") return passwordIn(where);
+  return { kind: "waits", text: `${where} has no password, so no pod starts. Put one there, or set ${ANNOTATION.auth}=none` };
+}
+
+async function ofContainer(server: ServerInPod, objects: readonly JsonObject[]): Promise<Foreseen> {
+  const missing: KeyReference[] = [];
+  const read: ReadKey = (reference) => {
+    if (objectOf(reference, objects) === undefined) missing.push(reference);
+    return Promise.resolve(keyOf(reference, objects));
+  };
+  const found = await choosePassword(server, read, undefined).catch((error: unknown) => {
+    if (error instanceof UnknownPassword) return error;
+    throw error;
+  });
+  if (missing[0] !== undefined) return notInFiles(missing[0]);
+  if (found instanceof UnknownPassword) return { kind: "unchecked", text: `the password, because ${found.message}` };
+  return found.password === "" ? NONE : passwordIn(found.where);
+}

@@ -1,0 +1,74 @@
+/** Foresees what an adoption does to the Services of the files, by the rules of the handlers. Pure. */
+import { isForWriting, SELECTS_OTHERS } from "../../handlers/owned/further-services.ts";
+import { listsPort, selectsWorkload } from "../../handlers/owned/master-service.ts";
+import { servesThrough } from "../../handlers/owned/other-pods.ts";
+import { leftOutMessage } from "../../handlers/policies/left-out-services.ts";
+import { type Labels, selects } from "../../kube/selector.ts";
+import type { Pod, Service } from "../../kube/types.ts";
+import type { PodFact } from "../../model/facts.ts";
+import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/names.ts";
+import { type NamedWorkload, plainNamesOf } from "../../model/pod-hostname.ts";
+import { asObject, asString, at, type JsonObject, objects as objectsIn, stringMap } from "../../webhook/json.ts";
+import type { Foreseen } from "./foreseen.ts";
+
+interface Adopted {
+  readonly namespace: string;
+  /** as the webhook would store it */
+  readonly workload: JsonObject;
+  readonly pod: PodFact;
+}
+
+export function servicesOutlook(adopted: Adopted, objects: readonly JsonObject[]): Foreseen[] {
+  const { workload, pod } = adopted;
+  const selectsGroup = (matchLabels: Labels): boolean => selects({ matchLabels }, pod.labels ?? {});
+  const services = objects
+    .filter(({ kind }) => kind === "Service")
+    .map(asService)
+    .filter(
+      (service) => selectsWorkload({ service, byAnnotation: true, pods: [pod], selectsGroup }) && listsPort(service, [pod]),
+    );
+  const isOwn = (object: JsonObject): boolean =>
+    object.kind === workload.kind && at(object, "metadata", "name") === at(workload, "metadata", "name");
+  const others = objects.filter((object) => !isOwn(object)).flatMap(podsOf);
+  const ofCluster =
+    services.length === 0 ? "Services, because the files have none for this Redis" : "Services and pods that the files lack";
+  return [...services.map((service) => ofService(service, adopted, others)), { kind: "unchecked", text: ofCluster }];
+}
+
+function ofService(service: Service, { namespace, workload, pod }: Adopted, others: readonly Pod[]): Foreseen {
+  const { cluster, adoption } = pod.settings;
+  const { name = "", annotations = {} } = service.metadata ?? {};
+  const { wasAlone } = plainNamesOf(workload as unknown as NamedWorkload, adoption === "copy");
+  const keepsPods: Foreseen = {
+    kind: "changes",
+    text: `Service ${name} keeps all its pods. Clients that write must use Service ${masterServiceName(cluster)}`,
+  };
+  if (name === replicasServiceName(cluster) || !isForWriting(service, [pod], wasAlone)) return keepsPods;
+  const isSelected = ({ metadata }: Pod): boolean =>
+    selects({ matchLabels: service.spec?.selector ?? {} }, metadata?.labels ?? {});
+  const hasOthers = others.some((other) => isSelected(other) && servesThrough(service, other));
+  if (!hasOthers || annotations[LEADS_TO.key] === LEADS_TO.master)
+    return { kind: "changes", text: `Service ${name} leads to the master` };
+  if (adoption !== "copy") return keepsPods;
+  return { kind: "waits", text: leftOutMessage({ namespace, cluster }, [{ name, why: SELECTS_OTHERS }]) };
+}
+
+/** Kubernetes has not validated the file, so only fields of the right type are kept. */
+function asService(object: JsonObject): Service {
+  const ports = objectsIn(at(object, "spec", "ports")).map((port) => port.object);
+  const annotations = stringMap(at(object, "metadata", "annotations"));
+  return {
+    metadata: { name: asString(at(object, "metadata", "name")) ?? "", annotations },
+    spec: { ...asObject(object.spec), selector: stringMap(at(object, "spec", "selector")), ports },
+  } as unknown as Service;
+}
+
+/** A pod of the object, if it makes pods that stay. */
+function podsOf(object: JsonObject): Pod[] {
+  const pod = object.kind === "Pod" ? object : at(object, "spec", "template");
+  if (pod === undefined || object.kind === "Job" || at(object, "spec", "replicas") === 0) return [];
+  const containers = objectsIn(at(pod, "spec", "containers")).map((container) => ({
+    ports: objectsIn(at(container.object, "ports")).map((port) => port.object),
+  }));
+  return [{ metadata: { labels: stringMap(at(pod, "metadata", "labels")) }, spec: { containers } } as unknown as Pod];
+}

@@ -1,0 +1,40 @@
+/** What `explain` can foresee about a group from the other objects of the files, and what it cannot. */
+import { podFact } from "../../handlers/watch/pod-fact.ts";
+import type { Pod } from "../../kube/types.ts";
+import { asObject, asString, at, type JsonObject, named } from "../../webhook/json.ts";
+import type { Explanation } from "./explain.ts";
+import type { Foreseen } from "./foreseen.ts";
+import { configurationOutlook } from "./outlook-configuration.ts";
+import { passwordOutlook } from "./outlook-password.ts";
+import { servicesOutlook } from "./outlook-services.ts";
+
+/** Returns undefined if the object gets no Redis pods of a group. */
+export async function outlookOf(
+  { admitted, after, namespace, isAssumed = false }: Explanation,
+  inFiles: readonly JsonObject[],
+): Promise<Foreseen[] | undefined> {
+  if (admitted === undefined || namespace === undefined) return undefined;
+  const name = asString(at(admitted, "metadata", "name")) ?? "";
+  const metadata = { ...asObject(after.metadata), name: `${name}-0`, uid: name };
+  const pod = podFact({ ...after, metadata } as Pod);
+  const container = named(at(after, "spec", "containers"), pod?.settings.container ?? "")?.object;
+  if (pod?.hasRedis !== true || container === undefined) return undefined;
+
+  const objects = inFiles.filter((object) => (at(object, "metadata", "namespace") ?? namespace) === namespace);
+  const server = { pod: after, container };
+  const ofCluster: Foreseen[] = isAssumed
+    ? [
+        ...servicesOutlook({ namespace, workload: admitted, pod }, objects),
+        {
+          kind: "unchecked",
+          text: "the running server's login, settings and memory. redis-ha checks them before a pod takes over",
+        },
+      ]
+    : [
+        {
+          kind: "unchecked",
+          text: "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations",
+        },
+      ];
+  return [...(await passwordOutlook(server, pod.settings, objects)), ...configurationOutlook(server, pod, objects), ...ofCluster];
+}
