@@ -99,7 +99,8 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   UserRefused: "a server refuses a user of the group, or cannot save its ACL file",
   UserConflict: "a pod's configuration and the running group disagree about a user; the message says which has won",
   UsersNotStored: "the record of the group's users cannot be read from the master Service, or stored there",
-  AdoptionBlocked: "the plain Redis keeps serving: a copy has no room, or the new pod lacks one of its settings",
+  AdoptionBlocked:
+    "the plain Redis keeps serving: a copy has no room, the new pod differs in a setting or the password, or a Service cannot follow the master",
   CarriedOver: "the server that takes over got settings or users that only the old server had",
   NotCarriedOver: "the server that takes over lacks a setting, module or user of the old server",
   SettingRefused: "a replica refuses a setting of the master",
