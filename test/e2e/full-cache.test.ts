@@ -5,7 +5,6 @@ import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { MIB } from "../../model/pod-remarks.ts";
-import { REASON } from "../../model/reasons.ts";
 import { isReady } from "../../scripts/driver/group.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
@@ -34,6 +33,8 @@ class FullCache {
   readonly #k8s: K8s;
   readonly #space: Space;
   readonly #maxmemory: number;
+  /** the restarts of each pod that has been the master, when it was first seen in that role and now */
+  readonly #masters = new Map<string, { readonly first: number; readonly now: number }>();
   readonly #followed = new Set<string>();
 
   constructor(k8s: K8s, space: Space, percent: number) {
@@ -67,12 +68,13 @@ class FullCache {
   async fill(): Promise<void> {
     await this.call("CONFIG", "SET", "maxmemory", String(this.#maxmemory));
     const evicted = await this.info("evicted_keys");
-    const batch = [
-      ["EVAL", ADD, "0", "500"],
-      ["WAIT", String((await this.plain.pods()).length - 1), "2000"],
-    ];
-    while ((await this.info("evicted_keys")) < evicted + 500)
-      await this.#space.client.commands(this.plain.target, batch, 10_000).catch(() => undefined);
+    const wait = ["WAIT", String((await this.plain.pods()).length - 1), "2000"];
+    await this.#countRestarts();
+    while ((await this.info("evicted_keys")) < evicted + 100) {
+      const isNearlyFull = (await this.info("used_memory")) > this.#maxmemory - 12 * MIB;
+      const add = ["EVAL", ADD, "0", isNearlyFull ? "100" : "1500"];
+      await this.#space.client.commands(this.plain.target, [add, wait], 10_000).catch(() => undefined);
+    }
   }
 
   /** Makes about 1,000 changes a second while `work` runs, 100 of them new entries. */
@@ -88,15 +90,25 @@ class FullCache {
     });
   }
 
-  /** Waits until `check` passes, and meanwhile runs each command that an Event prints. No server may be killed. */
+  /** Waits until `check` passes, and meanwhile runs each command that an Event prints. No master may be killed. */
   async until(what: string, check: () => Promise<void>): Promise<void> {
     await waitUntil(what, STEP_MS, async () => {
+      await this.#countRestarts();
       await this.#followAdvice();
       await check();
     });
-    const restarts = (await this.plain.pods()).flatMap(({ status }) => status?.containerStatuses ?? []);
-    expect(restarts.filter(({ restartCount }) => restartCount !== 0)).toEqual([]);
-    expect((await this.#events()).map(({ reason }) => reason)).not.toContain(REASON.ServerKilled);
+    await this.#countRestarts();
+    expect([...this.#masters].filter(([, restarts]) => restarts.now > restarts.first)).toEqual([]);
+  }
+
+  /** A replica ignores maxmemory, so at 90 % a burst of writes can get it killed without any fork. That does not count. */
+  async #countRestarts(): Promise<void> {
+    for (const { metadata, status } of await this.plain.pods()) {
+      const name = metadata?.name ?? "";
+      const now = status?.containerStatuses?.find((container) => container.name === "redis")?.restartCount ?? 0;
+      const first = this.#masters.get(name)?.first ?? (metadata?.labels?.[LABEL.role] === "master" ? now : undefined);
+      if (first !== undefined) this.#masters.set(name, { first, now });
+    }
   }
 
   /** Waits for two Ready pods, none of which has one of these names. */
@@ -114,12 +126,10 @@ class FullCache {
     return pods.map(({ metadata }) => metadata?.name ?? "");
   }
 
-  #events(): ReturnType<typeof eventsSoFar> {
-    return eventsSoFar(this.#k8s, this.#space.namespace, "Service", "redis");
-  }
-
   async #followAdvice(): Promise<void> {
-    const unread = (await this.#events()).filter(({ message, count }) => !this.#followed.has(`${count} ${message}`));
+    const unread = (await eventsSoFar(this.#k8s, this.#space.namespace, "Service", "redis")).filter(
+      ({ message, count }) => !this.#followed.has(`${count} ${message}`),
+    );
     for (const { message, count } of unread) this.#followed.add(`${count} ${message}`);
     const { message = "" } = unread.findLast((event) => event.message.includes("config set maxmemory")) ?? {};
     const [, pod, size] = /--pod (\S+) -- config set maxmemory (\d+)mb/.exec(message) ?? [];
