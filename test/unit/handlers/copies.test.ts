@@ -1,5 +1,6 @@
 /** Tests the decisions about full copies over several rounds. The servers are descriptions, one round a second. */
 import { expect, test } from "vitest";
+import { connectionsOf } from "../../../handlers/act/copies.ts";
 import { copyLoadOf } from "../../../handlers/observe/copy-load.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { serverMemory } from "../../../handlers/watch/server-memory.ts";
@@ -253,6 +254,15 @@ test("the fork for somebody else's snapshot is not aborted", () => {
     expect(new Rounds().run(1, situation, FULL_CACHE).run(1, situation, { ...forkOf(12), hasStranger: true }).actions).toEqual(
       [],
     );
+});
+
+test.for<[string, string[], string[]]>([
+  ["only our own pod", ["10.0.0.2 psync", "10.0.0.2 sync", "10.9.9.9 psync", "127.0.0.1 sync"], ["0"]],
+  ["nobody if our pod has left", ["10.9.9.9 psync", "127.0.0.1 sync"], []],
+  ["the replicas behind a sidecar, but no backup", ["127.0.0.6 psync", "127.0.0.6 sync"], ["0"]],
+])("an abort disconnects %s", ([, clients, ids]) => {
+  const lines = clients.map((client, id) => `id=${id} addr=${client.replace(" ", ":40000 flags=S cmd=")} user=default`);
+  expect(connectionsOf(["10.0.0.2"], lines.join("\n"), "10.0.0.1")).toEqual(ids);
 });
 
 test("new handlers end a pause with the user's own values, and so do handlers without an API server", () => {
