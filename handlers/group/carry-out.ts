@@ -28,6 +28,7 @@ export class CarryOut {
   readonly #links: GroupLinks;
   readonly #notifier: GroupNotifier;
   readonly #recordTimeline: (timeline: Timeline) => void;
+  readonly #onService: (() => void) | undefined;
   readonly #inFlight = new Set<string>();
   readonly #facts: () => GroupFacts | undefined;
   /** Whether an action runs that clients may wait for, such as a hand-over. */
@@ -40,12 +41,15 @@ export class CarryOut {
     /** the newest facts of the group */
     facts: () => GroupFacts | undefined;
     recordTimeline: (timeline: Timeline) => void;
+    /** called when an action has a newer version of the master Service */
+    onService?: () => void;
   }) {
     this.#options = parts.options;
     this.#links = parts.links;
     this.#notifier = parts.notifier;
     this.#facts = parts.facts;
     this.#recordTimeline = parts.recordTimeline;
+    this.#onService = parts.onService;
   }
 
   async run(actions: readonly Action[], facts: GroupFacts, before: Memory): Promise<CarriedOut> {
@@ -134,7 +138,10 @@ export class CarryOut {
         if (this.#links.isClosed) this.#notifier.log(reason, message, fields, "warn");
         else this.#notifier.report(reason, message, fields);
       },
-      learnService: (service) => source.learnService(service),
+      learnService: (service) => {
+        source.learnService(service);
+        this.#onService?.();
+      },
       recordTimeline: (timeline) => {
         if (this.#links.isClosed) return;
         this.#recordTimeline(timeline);

@@ -112,6 +112,7 @@ export class Group {
       notifier: this.#notifier,
       facts: () => this.#facts,
       recordTimeline: (timeline) => this.#record(timeline),
+      onService: () => this.#objects.followMasterService(),
     });
     this.#rounds = new Rounds({
       schedule: options.schedule ?? new Schedule(),

@@ -114,6 +114,16 @@ export class GroupObjects {
     this.#keepTraffic([], source.settings(), []);
   }
 
+  /**
+   * Called when an action has written the master Service. The Services that follow it cannot wait for the next round: a hand-over
+   * demotes the old master before that, and their clients would get READONLY.
+   */
+  followMasterService(): void {
+    const { source } = this.#options;
+    const pods = source.pods();
+    if (pods.some(({ terminating }) => !terminating)) this.#services.repair(pods, source.settings());
+  }
+
   #keepTraffic(pods: readonly PodFact[], settings: GroupSettings, outsiders: GroupFacts["outsiders"]): void {
     const { group, source, handlersNamespace } = this.#options;
     const [policies, handlers] = [source.networkPolicies().near, handlersPeers(handlersNamespace, group.namespace)];

@@ -78,9 +78,14 @@ export class GroupServices {
     ].filter((name) => name !== undefined);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);
-    this.#repairs.keep(serviceRepairs(source, pods, settings));
+    this.repair(pods, settings);
     this.#checkHostnames(pods);
     this.#ownership.keep(ownershipChanges(source, settings));
+  }
+
+  /** Starts the writes that the existing Services need, such as the selector of one that follows the master. */
+  repair(pods: Pods, settings: GroupSettings): void {
+    this.#repairs.keep(serviceRepairs(this.#options.source, pods, settings));
   }
 
   /** Reports once. It is no standing Warning, because the handlers cannot see whether any client uses the name. */

@@ -1,9 +1,10 @@
 /** The DNS name of an adopted pod leads to the master, and clients that reach a replica do not stay there. */
 import { expect } from "vitest";
-import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { ANNOTATION, LABEL, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { forChosen, isFullRun } from "../full-run.ts";
+import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { GROUP, KEYS, Plain, STEP_MS } from "./lib/plain.ts";
@@ -11,8 +12,8 @@ import { changeMasterThreeWays, ONE_POD, POD_NAME, startNamedClients } from "./l
 import { test } from "./lib/scenario.ts";
 
 const RUNS = [
-  { what: "the adoption", dnsCacheMs: 0, isLong: false },
-  { what: "each change of master, with a DNS cache of 30 s", dnsCacheMs: 30_000, isLong: true },
+  { what: "the adoption and a hand-over", dnsCacheMs: 0, isLong: false },
+  { what: "each change, with a cache of DNS", dnsCacheMs: 30_000, isLong: true },
 ];
 
 forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
@@ -31,6 +32,14 @@ forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
     expect(await plain.change("annotate", GROUP, `${ANNOTATION.replicas}=3`)).toBe("");
     await plain.untilGroup(3);
     await clients.writeAfter("the adoption");
+
+    // This Service only follows the master Service `redis`, but has a cluster IP too.
+    await space.client.startWriters({ host: "cache-master", port: REDIS_PORT }, { writers: 2, pauseMs: 20 });
+    await waitUntil("a write", STEP_MS, async () => expect((await space.client.window()).acked).toBeGreaterThan(0));
+    expect(await commandLine(ownCluster()).run("switchover", "--yes", `${space.namespace}/cache`)).toMatchObject({ code: 0 });
+    await plain.untilGroup(3);
+    expect(Object.keys((await space.client.stopWriters()).errors).join()).not.toMatch(/readonly/i);
+    await clients.writeAfter("the first hand-over");
     if (isLong) await changeMasterThreeWays(where, plain, clients, 3);
 
     expect(await plain.keys()).toBe(KEYS);
