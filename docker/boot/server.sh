@@ -78,7 +78,8 @@ umask 077
 draft=$folder/.user.conf
 final=$folder/.redis.conf
 rm -f "$draft" "$final" "$folder/started" "$folder/watched" "$folder/working" "$folder/awaits-repair"
-: >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
+# Not `:`, because a failed redirection of a special built-in ends the shell before the message.
+true >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
 # This marker file tells check_start in bin/redis that the server starts through server.sh.
 : >"$folder/started"
 begin_tls

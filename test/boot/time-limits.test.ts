@@ -1,5 +1,5 @@
 /** The boot scripts wait only for a limited time, and the helper processes end with the server. */
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, rmdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SENTINELS } from "../../model/timing.ts";
@@ -100,10 +100,17 @@ test("a server that is too old is refused", async () => {
   expect(await running.log()).toContain("redis-ha needs Redis 6.2 or newer");
 });
 
-test("a folder that is not writable leads to an error", async () => {
+test("a folder that is not writable ends the container with a message that names it", async () => {
   const pod = await sandbox.pod();
-  const running = pod.startRedis([], { env: { REDIS_HA_HOME: "/proc" } });
-  expect(await running.ended).not.toBe(0);
+  // Permissions do not stop root, but nobody can create a file in /proc.
+  const folder = join(pod.home, "redis");
+  await rmdir(folder);
+  await symlink("/proc", folder);
+  const running = pod.startRedis([]);
+  expect(await running.ended).toBe(1);
+  const message = `cannot write to ${folder} as user ${process.getuid?.()}: is the volume mounted read-only?`;
+  expect(await running.log()).toContain(message);
+  expect(await pod.terminationMessage()).toContain(message);
 });
 
 test("a sentinel that starts as root runs through the image's entrypoint, which changes the user", async () => {
