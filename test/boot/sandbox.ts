@@ -15,6 +15,8 @@ import type { Login } from "./ask.ts";
 import { DOCKER_FOLDER } from "./docker-folder.ts";
 import { guardBinary } from "./guard-binary.ts";
 import { Pod } from "./pod.ts";
+import { collectLogs } from "./test-logs.ts";
+import { refuseWildcardListeners } from "./wildcard.ts";
 
 const run = promisify(execFile);
 const scripts = join(DOCKER_FOLDER, "boot");
@@ -122,8 +124,13 @@ export class Sandbox {
   }
 
   async close(): Promise<void> {
-    for (const pod of this.#pods) pod.kill();
-    for (const { ip } of this.#pods) await this.#assign("delete", ip);
-    await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    try {
+      await refuseWildcardListeners();
+    } finally {
+      for (const pod of this.#pods) pod.kill();
+      for (const { ip } of this.#pods) await this.#assign("delete", ip);
+      await collectLogs(this.#folder);
+      await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    }
   }
 }

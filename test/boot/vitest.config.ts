@@ -16,6 +16,7 @@ export default defineConfig({
     maxConcurrency: 4,
     testTimeout: 120_000,
     hookTimeout: 180_000,
+    setupFiles: [...PATIENT.setupFiles, "./keep-logs.ts"],
     globalSetup: ["./setup.ts"],
   },
 });
