@@ -1,22 +1,17 @@
 /** Runs the programs of the stages of `npm test`, and counts their tests. */
 import { spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { LOG_FOLDER } from "../test/log-folder.ts";
+import { shellCommand } from "./failures.ts";
+import { type Result, sumOf } from "./stage-result.ts";
 import { checksumOf, checksumOfVariables, type Fingerprint, fingerprintOf } from "./resume/fingerprint.ts";
-import { type Check, checkOfFile, outcomeOfExit, record } from "./resume/journal.ts";
+import { type Check, checkOfFile, outcomeOfExit, record, type SharedInputs } from "./resume/journal.ts";
 import { SHARED_INPUTS } from "./resume/reporter.ts";
-import { testFiles, VITEST } from "./resume/test-files.ts";
-
-export interface Result {
-  passed: number;
-  failed: number;
-  skipped: number;
-  /** the names of failed and skipped tests */
-  readonly notes: string[];
-  /** the seconds from the first test of each file to the end of its last */
-  files?: Readonly<Record<string, number>>;
-}
+import { testFiles, VITEST, VITEST_IN_CHECKOUT } from "./resume/test-files.ts";
+import { countReport } from "./vitest-report.ts";
 
 export interface Limits {
   readonly timeMs: number;
@@ -24,6 +19,8 @@ export interface Limits {
   readonly inBackground: boolean;
   /** true: the program gets only the CPU time that other programs do not use */
   readonly lowestPriority: boolean;
+  /** the folder for the output of the stage and the logs of its tests, relative to the checkout */
+  readonly logs: string;
 }
 
 /** The folder whose tests run, and the state of its files when the run began. */
@@ -36,6 +33,8 @@ export const checkoutAt = (root: string): Checkout => ({ root, ...fingerprintOf(
 export interface Run {
   /** Lists the test files or programs, without running them. */
   checks(checkout: Checkout): Promise<Check[]>;
+  /** Counts the test files of the stage that belong to a larger size. */
+  filesLeftOut?(checkout: Checkout): Promise<number>;
   /**
    * Runs them, and records each result in the journal.
    * @param only the names of the checks to run; default: all
@@ -45,8 +44,9 @@ export interface Run {
 
 export const ROOT = join(import.meta.dirname, "..");
 const JOURNAL_REPORTER = join(ROOT, "scripts/resume/reporter.ts");
+/** Node keeps compiled code here. Without it, each process and thread of a test strips the types of hundreds of files anew. */
+const COMPILE_CACHE = join(ROOT, "node_modules/.cache/node");
 const STILL_RUNNING_MS = 10_000;
-const REASON_LINES = 12;
 /**
  * A shell script that runs a command at the lowest priority. Linux divides CPU time between sessions first, so the
  * script also lowers the priority of its session ("The autogroup feature" in sched(7)). Start the script in a new
@@ -59,15 +59,13 @@ export function both(first: Run, second: Run): Run {
   return {
     checks: async (checkout) => [...(await first.checks(checkout)), ...(await second.checks(checkout))],
     async start(checkout, limits, only) {
-      const sum: Result = { passed: 0, failed: 0, skipped: 0, notes: [] };
+      const results: Result[] = [];
       for (const run of [first, second]) {
         const own = only && (await run.checks(checkout)).map(({ name }) => name).filter((name) => only.includes(name));
         if (own?.length === 0) continue;
-        const result = await run.start(checkout, limits, own);
-        for (const kind of ["passed", "failed", "skipped"] as const) sum[kind] += result[kind];
-        sum.notes.push(...result.notes);
+        results.push(await run.start(checkout, limits, own));
       }
-      return sum;
+      return sumOf(results);
     },
   };
 }
@@ -91,27 +89,12 @@ export function program(command: readonly string[], attached = false): Run {
       const { code, output } = await start(checkout.root, command, limits, attached);
       clearInterval(ticking);
       record(checkout.root, checkIn(checkout), outcomeOfExit(code, performance.now() - started));
-      if (code === 0) return { passed: 1, failed: 0, skipped: 0, notes: [] };
+      if (code === 0) return { passed: 1, skipped: 0, failures: [] };
       process.stdout.write(output);
-      return { passed: 0, failed: 1, skipped: 0, notes: [`${command[0]} ended with ${code}`] };
+      const failure = { name: command.join(" "), reason: `ended with ${code}`, command: shellCommand(command, process.env) };
+      return { passed: 0, skipped: 0, failures: [{ ...failure, logs: limits.logs }] };
     },
   };
-}
-
-/** The fields of Vitest's JSON report that are used here. */
-interface Report {
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly status: string;
-    readonly message?: string;
-    readonly startTime: number;
-    readonly endTime: number;
-    readonly assertionResults: readonly {
-      readonly fullName: string;
-      readonly status: string;
-      readonly failureMessages?: readonly string[];
-    }[];
-  }[];
 }
 
 /**
@@ -124,12 +107,22 @@ export function vitest(
   filter: readonly string[] = [],
   variables: NodeJS.ProcessEnv = {},
 ): Run {
-  const sharedInputs = ({ product }: Checkout): string =>
-    checksumOf(product, checksumOfVariables({ ...process.env, ...variables }));
+  const allVariables = (): NodeJS.ProcessEnv => ({ ...process.env, ...variables });
+  const sharedInputs = ({ product, withoutUserInterface }: Checkout): SharedInputs => ({
+    product,
+    withoutUserInterface,
+    variables: checksumOfVariables(allVariables()),
+  });
+  const commandFor = (...part: string[]): string =>
+    shellCommand([VITEST_IN_CHECKOUT, "run", "--project", project, ...(part.length > 0 ? part : filter)], allVariables());
   return {
     async checks(checkout) {
       const files = await testFiles(checkout.root, project, filter);
       return files.map((file) => checkOfFile(checkout.root, file, sharedInputs(checkout)));
+    },
+    async filesLeftOut({ root }) {
+      if (filter.length === 0) return 0;
+      return (await testFiles(root, project, [])).length - (await testFiles(root, project, filter)).length;
     },
     async start(checkout, limits, only = filter) {
       const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-"));
@@ -137,10 +130,11 @@ export function vitest(
       try {
         const reporters = [reporter, JOURNAL_REPORTER, "json"].map((one) => `--reporter=${one}`);
         const command = [VITEST, "run", "--project", project, "--passWithNoTests", ...reporters, `--outputFile.json=${file}`];
-        const allVariables = { ...variables, [SHARED_INPUTS]: sharedInputs(checkout) };
-        const { code, output } = await start(checkout.root, [...command, ...only], limits, !limits.inBackground, allVariables);
+        const ofRun = { ...variables, [SHARED_INPUTS]: JSON.stringify(sharedInputs(checkout)) };
+        const { code, output } = await start(checkout.root, [...command, ...only], limits, !limits.inBackground, ofRun);
         process.stdout.write(output);
-        return count(checkout.root, project, code, file);
+        const result = countReport(file, { root: checkout.root, project, exitCode: code, commandFor });
+        return { ...result, failures: result.failures.map((failure) => ({ ...failure, logs: limits.logs })) };
       } finally {
         rmSync(folder, { recursive: true, force: true });
       }
@@ -148,54 +142,10 @@ export function vitest(
   };
 }
 
-/** Counts the tests in Vitest's report. A crash counts as a failure. So does a file or project without any test. */
-function count(root: string, project: string, code: number, file: string): Result {
-  const result: Result = { passed: 0, failed: 0, skipped: 0, notes: [] };
-  const fail = (note: string): void => {
-    result.failed += 1;
-    result.notes.push(note);
-  };
-  let report: Report;
-  try {
-    report = JSON.parse(readFileSync(file, "utf8")) as Report;
-  } catch {
-    fail(`${project}: no report; the test runner ended with ${code}`);
-    return result;
-  }
-  for (const suite of report.testResults) {
-    const name = relative(root, suite.name);
-    result.files = { ...result.files, [name]: Math.round((suite.endTime - suite.startTime) / 100) / 10 };
-    if (suite.assertionResults.length === 0) fail(`${name}: no test ran${suite.message ? `: ${suite.message}` : ""}`);
-    for (const test of suite.assertionResults) {
-      if (test.status === "passed") result.passed += 1;
-      else if (test.status === "failed") fail(`${name}: ${test.fullName}\n${reasonOf(test.failureMessages ?? [])}`);
-      else {
-        result.skipped += 1;
-        result.notes.push(`skipped: ${name}: ${test.fullName}`);
-      }
-    }
-  }
-  if (report.testResults.length === 0) fail(`${project}: there is no test`);
-  if (code !== 0 && result.failed === 0) fail(`${project}: the test runner ended with ${code}`);
-  return result;
-}
-
 /**
- * Returns the first lines of a test's errors, indented for the final summary. The summary repeats the errors, because
- * CI may show only the end of the output.
+ * Runs a script of the repository with the current Node binary, and adds its output to the logs. Sends SIGTERM on timeout.
+ * @param attached true: prints the output at once; false: returns it
  */
-function reasonOf(messages: readonly string[]): string {
-  const lines = messages
-    .join("\n")
-    .split("\n")
-    .filter((line) => line.trim() !== "" && !/^ +at .*node_modules/.test(line));
-  return lines
-    .slice(0, REASON_LINES)
-    .map((line) => `      ${line.slice(0, 300)}`)
-    .join("\n");
-}
-
-/** Runs a script of the repository with the current Node binary. Sends SIGTERM to the script on timeout. */
 async function start(
   root: string,
   command: readonly string[],
@@ -205,11 +155,13 @@ async function start(
 ): Promise<{ code: number; output: string }> {
   const [script = "", ...args] = command;
   const shellScript = limits.lowestPriority ? AT_LOWEST_PRIORITY : 'exec "$@"';
+  const logs = resolve(root, limits.logs);
+  mkdirSync(logs, { recursive: true });
   const child = spawn("sh", ["-c", shellScript, "sh", process.execPath, resolve(root, script), ...args], {
     cwd: root,
-    env: { ...process.env, ...variables },
+    env: { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env, ...variables, [LOG_FOLDER]: logs },
     detached: limits.lowestPriority,
-    stdio: attached ? "inherit" : ["ignore", "pipe", "pipe"],
+    stdio: ["ignore", "pipe", "pipe"],
     timeout: limits.timeMs,
     killSignal: "SIGTERM",
   });
@@ -220,8 +172,13 @@ async function start(
   const stop = (): boolean => child.kill("SIGTERM");
   process.on("SIGTERM", stop);
   const chunks: Buffer[] = [];
-  child.stdout?.on("data", (chunk: Buffer) => chunks.push(chunk));
-  child.stderr?.on("data", (chunk: Buffer) => chunks.push(chunk));
+  const take = (chunk: Buffer): void => {
+    appendFileSync(join(logs, "output.log"), stripVTControlCharacters(chunk.toString()));
+    if (attached) process.stdout.write(chunk);
+    else chunks.push(chunk);
+  };
+  child.stdout.on("data", take);
+  child.stderr.on("data", take);
   try {
     const code = await new Promise<number>((settle, reject) => {
       child.on("error", reject);

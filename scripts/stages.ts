@@ -56,7 +56,8 @@ const CI_ON_CLUSTER = [
 /** The smaller sizes need only this server image. Each other image would take most of a minute to make. */
 const ONE_IMAGE = "docker.io/library/redis:7";
 const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
-const FEW_SEEDS = "250";
+/** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests, and run at every size. */
+const SEEDS = { quick: "25", core: "250" } as const;
 const TSC = "node_modules/typescript/bin/tsc";
 
 const buildParts = (images: readonly string[]): Run =>
@@ -89,8 +90,9 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     inBackgroundUntil: "parts",
     lowestPriority: true,
     from: {
-      quick: program(["test/simulation/main.ts", "--seeds", FEW_SEEDS]),
-      ci: vitest("simulation", "verbose", ["test/simulation/seeds.test.ts"], { REDIS_HA_SEEDS: FEW_SEEDS }),
+      quick: program(["test/simulation/main.ts", "--seeds", SEEDS.quick]),
+      core: program(["test/simulation/main.ts", "--seeds", SEEDS.core]),
+      ci: vitest("simulation", "verbose", ["test/simulation/seeds.test.ts"], { REDIS_HA_SEEDS: SEEDS.core }),
       all: inFull("simulation"),
     },
   },

@@ -1,4 +1,4 @@
-/** `npm run suite -- NAME [ARGUMENTS]` runs one of the long test suites that `npm test` runs only in part, or not at all. */
+/** `npm run suite -- NAME [ARGUMENTS]` runs one of the long test suites in full. `npm test` runs them only in part, or not at all. */
 import { join } from "node:path";
 import { argv, env, execArgv, execPath } from "node:process";
 import { Command } from "commander";
@@ -13,7 +13,8 @@ interface Suite {
   readonly what: string;
   /** a script of this repository, and its arguments */
   readonly command: readonly [string, ...string[]];
-  readonly variables?: Readonly<Record<string, string>>;
+  /** true: `npm test -- --all` runs it too. A release asks for each other suite by its name. */
+  readonly partOfAll?: true;
 }
 
 const vitest = (project: string, ...files: string[]): Suite["command"] => [
@@ -28,49 +29,54 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   crash: {
     what: "kill or stop the leading handler at each step of a failover and a hand-over",
     command: vitest("cluster", "test/e2e/crash.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
   handover: {
     what: "every kind of hand-over, also by Sentinel's commands and without handlers",
     command: vitest("cluster", "test/e2e/handover.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
   tls: {
     what: "groups with TLS, and a change of the CA under load",
     command: vitest("cluster", "test/e2e/tls.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
   charts: {
     what: "Helm charts of Redis and Valkey with the annotations",
     command: vitest("cluster", "test/e2e/charts.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
   images: {
     what: "groups on all stand-ins for the official images",
     command: vitest("cluster", "test/e2e/stand-ins.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
+  },
+  findings: {
+    what: "faults that the simulator found, on the real cluster",
+    command: vitest("cluster", "test/e2e/findings"),
+    partOfAll: true,
   },
   names: {
     what: "clients on the name of an adopted pod, through each kind of change of master",
     command: vitest("cluster", "test/e2e/pod-name.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
-  findings: { what: "faults that the simulator found, on the real cluster", command: vitest("cluster", "test/e2e/findings") },
   "cert-manager": { what: "the overlay with the real cert-manager, and a renewal under load", command: vitest("cert-manager") },
   release: { what: "a whole release, from its build to a running group", command: vitest("release") },
   guides: { what: "every command of the guides", command: ["test/guides/main.ts"] },
   "own-chart": { what: "the Helm chart of redis-ha", command: ["test/chart/main.ts"] },
-  monitoring: { what: "the alert rules, with promtool", command: ["test/monitoring/main.ts"] },
+  monitoring: { what: "the alert rules, with promtool", command: ["test/monitoring/main.ts"], partOfAll: true },
   alerts: {
     what: "the fire drill: faults, a real Prometheus and Alertmanager, and the runbooks' commands; -t NAME chooses rows",
     command: vitest("cluster", "test/e2e/alerts.test.ts"),
+    partOfAll: true,
   },
   fuzz: { what: "100,000 mutated reviews, then raw bytes over TLS", command: ["test/unit/webhook/fuzz/run.ts"] },
   mutants: { what: "break one rule at a time, until the simulator finds it", command: ["test/simulation/try-mutants.ts"] },
   files: {
     what: "damaged, unfinished and large data files, with every server",
     command: vitest("boot", "test/boot/aof-tools.test.ts", "test/boot/check.test.ts", "test/boot/first-rewrite.test.ts"),
-    variables: FULL_RUN,
+    partOfAll: true,
   },
   "file-mutants": {
     what: "break one rule of the real scripts or the guard at a time, until its test fails",
@@ -80,7 +86,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
 
 export const checkOfSuite = (name: string, { product }: Checkout): Check => ({
   name: `suite ${name}`,
-  inputs: checksumOf(product, checksumOfVariables({ ...env, ...SUITES[name]?.variables })),
+  inputs: checksumOf(product, checksumOfVariables({ ...env, ...FULL_RUN })),
 });
 
 if (import.meta.main) {
@@ -89,7 +95,7 @@ if (import.meta.main) {
     .enablePositionalOptions()
     .helpCommand(false)
     .showHelpAfterError();
-  for (const [name, { what, command, variables }] of Object.entries(SUITES)) {
+  for (const [name, { what, command }] of Object.entries(SUITES)) {
     const [script, ...own] = command;
     program
       .command(`${name} [arguments...]`)
@@ -103,7 +109,7 @@ if (import.meta.main) {
         const began = performance.now();
         const code = await runAttached(execPath, [...execArgv, join(ROOT, script), ...own, ...given], {
           ...env,
-          ...variables,
+          ...FULL_RUN,
         });
         if (check !== undefined) record(ROOT, check, outcomeOfExit(code, performance.now() - began));
         process.exitCode = code;

@@ -2,17 +2,21 @@
  * `npm test` runs the stages of stages.ts, from the quick static checks to the real cluster.
  * The last line is `N passed, N failed`. The exit code is 1 if a test failed or none passed.
  */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { describeFailure, describeRounds } from "./failures.ts";
 import { readOptions } from "./options.ts";
 import { type Continued, continueStage } from "./resume/continue.ts";
 import { fingerprintOf } from "./resume/fingerprint.ts";
 import { lineOf } from "./resume/journal.ts";
-import { checkoutAt, type Result, ROOT, type Run, seconds } from "./stage-runners.ts";
+import { type Result, sumOf } from "./stage-result.ts";
+import { checkoutAt, ROOT, type Run, seconds } from "./stage-runners.ts";
 import { runAt, SIZES, type Size, STAGES, type Stage } from "./stages.ts";
 
-/** A machine-readable file with the test counts of each stage, and the seconds of each stage and file. */
-const RESULTS = join(ROOT, "results", "test.json");
+/** A machine-readable file with the test counts and skipped tests of each stage, and the seconds of each stage and file. */
+const RESULTS = "results/test.json";
+/** Gets a folder for each stage of this run that fails. */
+const LOGS = `results/logs/${new Date().toISOString().slice(0, 19).replaceAll(":", "")}-${process.pid}`;
 
 const stageLines = Object.entries(STAGES).map(
   ([name, { what, from }]) => `  ${name.padEnd(11)} ${SIZES.find((one) => one in from)?.padEnd(5)} ${what}`,
@@ -26,14 +30,24 @@ const values = readOptions(
     all: { type: "boolean", help: "every stage in full" },
     only: { type: "string", help: "these stages, separated by commas; in full unless a size is given" },
     resume: { type: "boolean", help: "only the files that have not yet passed with the present code of the product" },
+    repeat: { type: "string", help: "run the chosen stages this many times, and list each test that did not always pass" },
   },
 );
 const size: Size = SIZES.findLast((one) => one in values) ?? (values.only === undefined ? "core" : "all");
+const roundsWanted = Number(values.repeat ?? 1);
+if (!Number.isSafeInteger(roundsWanted) || roundsWanted < 1) refuse(`--repeat ${values.repeat}: use a whole number from 1`);
+if (values.resume && roundsWanted > 1)
+  refuse("--resume leaves out what has passed, so --repeat would not repeat it; use one of them");
 const checkout = checkoutAt(ROOT);
 
-/** A run that can be continued ends at a signal. Otherwise the signal ends only the running stage. */
+function refuse(problem: string): never {
+  console.error(problem);
+  process.exit(2);
+}
+
+/** A run that can be continued, or is repeated, ends at a signal. Otherwise the signal ends only the running stage. */
 let stopped = false;
-if (values.resume) {
+if (values.resume || roundsWanted > 1) {
   for (const signal of ["SIGINT", "SIGTERM"])
     process.on(signal, () => {
       stopped = true;
@@ -44,79 +58,101 @@ function chosen(): string[] {
   const names = Object.keys(STAGES);
   const wanted = values.only?.split(",") ?? names;
   const unknown = wanted.filter((name) => !names.includes(name));
-  if (unknown.length > 0) throw new Error(`--only ${unknown.join(",")}: unknown stage; use ${names.join(", ")}`);
+  if (unknown.length > 0) refuse(`--only ${unknown.join(",")}: unknown stage; use ${names.join(", ")}`);
   return names.filter((name) => wanted.includes(name));
 }
 
-type Finished = Result & Partial<Continued> & { readonly tookMs: number };
+type Finished = Result & Partial<Continued> & { readonly tookMs: number; readonly filesLeftOut: number };
+type Round = ReadonlyMap<string, Finished>;
 
-const summaryOf = ({ passed, failed, skipped, tookMs }: Finished): string =>
-  `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""} in ${seconds(tookMs)}`;
+function summaryOf({ passed, failures, skipped, tookMs, filesLeftOut }: Finished): string {
+  const counts = [`${passed} passed`, `${failures.length} failed`, ...(skipped > 0 ? [`${skipped} skipped`] : [])];
+  const leftOut = filesLeftOut > 0 ? `; ${filesLeftOut} more ${filesLeftOut === 1 ? "file runs" : "files run"} with --all` : "";
+  return `${counts.join(", ")} in ${seconds(tookMs)}${leftOut}`;
+}
 
-async function runStage(name: string, stage: Stage, run: Run, inBackground: boolean): Promise<Finished> {
+const failedStage = (name: string, reason: string): Result => ({ passed: 0, skipped: 0, failures: [{ name, reason }] });
+
+async function runStage(name: string, stage: Stage, run: Run, inBackground: boolean, logs: string): Promise<Finished> {
   console.log(`\n== ${name}: ${stage.what}${inBackground ? " (in the background)" : ""}`);
   const began = performance.now();
   const limits = {
     timeMs: stage.limitMinutes * 60_000,
     inBackground,
     lowestPriority: inBackground && stage.lowestPriority === true,
+    logs,
   };
   const running = values.resume ? continueStage(run, checkout, limits) : run.start(checkout, limits);
-  const result = await running.catch(
-    (error: unknown): Result => ({ passed: 0, failed: 1, skipped: 0, notes: [`${name}: ${String(error)}`] }),
-  );
-  const finished = { ...result, tookMs: performance.now() - began };
+  const result = await running.catch((error: unknown) => failedStage(name, String(error)));
+  if (result.failures.length === 0) rmSync(join(ROOT, logs), { recursive: true, force: true });
+  // The listing fails only if the configuration is broken, which the stage has reported already.
+  const filesLeftOut = (await run.filesLeftOut?.(checkout).catch(() => 0)) ?? 0;
+  const finished = { ...result, filesLeftOut, tookMs: performance.now() - began };
   console.log(`== ${name}: ${summaryOf(finished)}`);
   return finished;
 }
 
 /** Runs the stages with these names in the order of STAGES, and returns their results by name. */
-async function runStages(wanted: readonly string[]): Promise<Map<string, Finished>> {
+async function runStages(wanted: readonly string[], logs: string): Promise<Round> {
   const started = new Map<string, Promise<Finished>>();
   for (const [name, stage] of Object.entries(STAGES)) {
     for (const [earlier, running] of started) if (STAGES[earlier]?.inBackgroundUntil === name) await running;
     const run = runAt(size, stage);
     if (run === undefined || !wanted.includes(name)) continue;
     if (stopped) {
-      started.set(
-        name,
-        Promise.resolve({ passed: 0, failed: 1, skipped: 0, tookMs: 0, notes: [`${name}: stopped before it began`] }),
-      );
+      started.set(name, Promise.resolve({ ...failedStage(name, "stopped before it began"), tookMs: 0, filesLeftOut: 0 }));
       continue;
     }
     const inBackground = stage.inBackgroundUntil !== undefined && name !== wanted.at(-1);
-    const running = runStage(name, stage, run, inBackground);
+    const running = runStage(name, stage, run, inBackground, join(logs, name));
     started.set(name, running);
     if (!inBackground) await running;
   }
   return new Map(await Promise.all([...started].map(async ([name, running]) => [name, await running] as const)));
 }
 
-function store(results: ReadonlyMap<string, Finished>): void {
-  const stages = [...results].map(([name, { passed, failed, skipped, tookMs, files }]) => [
+function store(round: Round): void {
+  const stages = [...round].map(([name, { passed, failures, skipped, tookMs, files, skippedTests }]) => [
     name,
-    { passed, failed, skipped, seconds: Math.round(tookMs / 100) / 10, files },
+    { passed, failed: failures.length, skipped, seconds: Math.round(tookMs / 100) / 10, files, skippedTests },
   ]);
   mkdirSync(join(ROOT, "results"), { recursive: true });
-  writeFileSync(RESULTS, `${JSON.stringify(Object.fromEntries(stages), undefined, 2)}\n`);
+  writeFileSync(join(ROOT, RESULTS), `${JSON.stringify(Object.fromEntries(stages), undefined, 2)}\n`);
 }
 
-const results = await runStages(chosen());
-store(results);
-console.log("");
-if (values.resume) {
-  for (const standing of [...results.values()].flatMap(({ standings = [] }) => standings)) console.log(lineOf(standing));
+function printStandings(round: Round): void {
+  for (const standing of [...round.values()].flatMap(({ standings = [] }) => standings)) console.log(lineOf(standing));
   if (fingerprintOf(ROOT).product !== checkout.product)
-    console.log("The product changed during this run, so the next one begins anew.");
+    console.log("The product changed during this run, so the next one repeats the tests that depend on the change.");
   console.log("");
 }
-for (const name of Object.keys(STAGES)) {
-  const finished = results.get(name);
-  console.log(`${name.padEnd(11)} ${finished === undefined ? "not selected (npm test -- --all)" : summaryOf(finished)}`);
+
+function printStages(rounds: readonly Round[]): void {
+  for (const name of Object.keys(STAGES)) {
+    const summaries = rounds.flatMap((round) => round.get(name) ?? []).map(summaryOf);
+    for (const line of summaries.length > 0 ? summaries : ["not selected (npm test -- --all)"])
+      console.log(`${name.padEnd(11)} ${line}`);
+  }
+  console.log(`${"in all".padEnd(11)} ${seconds(performance.now())}`);
 }
-console.log(`${"in all".padEnd(11)} ${seconds(performance.now())}`);
-for (const note of [...results.values()].flatMap(({ notes }) => notes)) console.log(`  ${note}`);
-const total = (kind: "passed" | "failed" | "skipped"): number => [...results.values()].reduce((sum, one) => sum + one[kind], 0);
-if (total("skipped") > 0) console.log(`${total("skipped")} skipped`);
-process.exitCode = total("failed") > 0 || total("passed") === 0 ? 1 : 0;
-console.log(`${total("passed")} passed, ${total("failed")} failed`);
+
+const wanted = chosen();
+const rounds: Round[] = [];
+for (let number = 1; number <= roundsWanted && !stopped; number += 1) {
+  if (roundsWanted > 1) console.log(`\n==== round ${number} of ${roundsWanted}`);
+  const round = await runStages(wanted, roundsWanted > 1 ? join(LOGS, `round-${number}`) : LOGS);
+  store(round);
+  rounds.push(round);
+}
+console.log("");
+if (values.resume) rounds.forEach(printStandings);
+printStages(rounds);
+const sums = rounds.map((round) => sumOf([...round.values()]));
+const { passed, skipped, failures } = sumOf(sums);
+if (failures.length === 0) rmSync(join(ROOT, LOGS), { recursive: true, force: true });
+for (const failure of failures) console.log(describeFailure(failure));
+if (roundsWanted > 1) console.log(describeRounds(sums.map((sum) => sum.failures)));
+if (rounds.length < roundsWanted) console.log(`Stopped after ${rounds.length} of ${roundsWanted} rounds.`);
+if (skipped > 0) console.log(`${skipped} skipped (${RESULTS} names them)`);
+process.exitCode = failures.length > 0 || passed === 0 || rounds.length < roundsWanted ? 1 : 0;
+console.log(`${passed} passed, ${failures.length} failed`);

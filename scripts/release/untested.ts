@@ -2,10 +2,10 @@
 import { hasPassed, type Standing, standingsOf } from "../resume/journal.ts";
 import type { Checkout } from "../stage-runners.ts";
 import { runAt, STAGES } from "../stages.ts";
-import { checkOfSuite } from "../suite.ts";
+import { checkOfSuite, SUITES } from "../suite.ts";
 
 /** A release needs these besides `npm test -- --all`. */
-const SUITES_OF_RELEASE = ["release", "mutants", "charts", "guides"];
+export const SUITES_OF_RELEASE = Object.entries(SUITES).flatMap(([name, { partOfAll }]) => (partOfAll ? [] : [name]));
 const NAMES_SHOWN = 3;
 
 export interface Tested {

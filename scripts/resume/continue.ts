@@ -1,5 +1,6 @@
 /** Continues a stage: runs only those of its checks that have not passed with their present inputs. */
-import type { Checkout, Limits, Result, Run } from "../stage-runners.ts";
+import type { Result } from "../stage-result.ts";
+import type { Checkout, Limits, Run } from "../stage-runners.ts";
 import { hasPassed, type Standing, standingsOf } from "./journal.ts";
 
 export interface Continued extends Result {
@@ -16,7 +17,7 @@ export async function continueStage(run: Run, checkout: Checkout, limits: Limits
   const open = before.filter((standing) => !hasPassed(standing)).map(({ check }) => check.name);
   console.log(`  ${earlier.length} of ${checks.length} have passed earlier`);
 
-  const now: Result = open.length > 0 ? await run.start(checkout, limits, open) : { passed: 0, failed: 0, skipped: 0, notes: [] };
+  const now: Result = open.length > 0 ? await run.start(checkout, limits, open) : { passed: 0, skipped: 0, failures: [] };
   const sumOf = (kind: "passed" | "skipped"): number => earlier.reduce((sum, { last }) => sum + (last?.[kind] ?? 0), now[kind]);
   const earlierFiles = Object.fromEntries(earlier.map(({ check, last }) => [check.name, last?.seconds ?? 0]));
   return {

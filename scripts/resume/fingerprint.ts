@@ -20,6 +20,9 @@ const PRODUCT = [
   "package-lock.json",
 ];
 
+/** The command line and the page. */
+export const isUserInterface = (path: string): boolean => path.startsWith("cli/") || path.startsWith("page/");
+
 /** What tools and tests write into the checkout (.gitignore). */
 const GENERATED = /^(\.git|\.DS_Store|node_modules|dist|results|target|simulation-.*\.json|.*\.log)$/;
 
@@ -51,6 +54,8 @@ const isProduct = (path: string): boolean => PRODUCT.includes(path.split("/")[0]
 export interface Fingerprint {
   /** changes with the product's code */
   readonly product: string;
+  /** the same without the command line and the page */
+  readonly withoutUserInterface: string;
   /** changes with any file, also a test or a page */
   readonly files: string;
 }
@@ -59,9 +64,12 @@ export function fingerprintOf(root: string): Fingerprint {
   const files = filesIn(root)
     .sort()
     .map((path) => ({ path, line: `${checksumOfFile(join(root, path))} ${path}` }));
+  const checksumWhere = (counts: (path: string) => boolean): string =>
+    checksumOf(...files.filter(({ path }) => counts(path)).map(({ line }) => line));
   return {
-    product: checksumOf(...files.filter(({ path }) => isProduct(path)).map(({ line }) => line)),
-    files: checksumOf(...files.map(({ line }) => line)),
+    product: checksumWhere(isProduct),
+    withoutUserInterface: checksumWhere((path) => isProduct(path) && !isUserInterface(path)),
+    files: checksumWhere(() => true),
   };
 }
 

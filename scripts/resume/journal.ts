@@ -1,7 +1,8 @@
 /** The journal of test results. Each result is appended when it is known, so a run that is killed loses only its running files. */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { checksumOf, checksumOfFile } from "./fingerprint.ts";
+import { checksumOf, checksumOfFile, type Fingerprint, isUserInterface } from "./fingerprint.ts";
+import { reachedFrom } from "./imports.ts";
 
 /** The smallest thing that passes or fails: a test file, a program of a stage, or a suite. */
 export interface Check {
@@ -24,11 +25,21 @@ export interface Entry extends Check, Outcome {
 
 export const JOURNAL = "results/journal.jsonl";
 
-/** @param shared the checksum of the inputs that all test files of the run share */
-export const checkOfFile = (root: string, file: string, shared: string): Check => ({
-  name: file,
-  inputs: checksumOf(shared, checksumOfFile(join(root, file))),
-});
+/** The inputs that all test files of a run share, as checksums. */
+export interface SharedInputs extends Pick<Fingerprint, "product" | "withoutUserInterface"> {
+  readonly variables: string;
+}
+
+/**
+ * A test file depends on the whole product. Only the boot tests never start the program, so of the command line and the page
+ * they depend on just the files that they import.
+ */
+export function checkOfFile(root: string, file: string, shared: SharedInputs): Check {
+  const isBootTest = file.startsWith("test/boot/");
+  const product = isBootTest ? shared.withoutUserInterface : shared.product;
+  const ownFiles = [file, ...(isBootTest ? reachedFrom(root, file).filter(isUserInterface) : [])];
+  return { name: file, inputs: checksumOf(product, shared.variables, ...ownFiles.map((one) => checksumOfFile(join(root, one)))) };
+}
 
 export const outcomeOfExit = (code: number, tookMs: number): Outcome => ({
   passed: code === 0 ? 1 : 0,

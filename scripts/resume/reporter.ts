@@ -1,9 +1,9 @@
 /** A reporter for Vitest that writes the result of each test file into the journal as soon as the file ends. */
 import { relative } from "node:path";
 import type { Reporter, SerializedError, TestModule, Vitest } from "vitest/node";
-import { type Check, checkOfFile, type Outcome, record } from "./journal.ts";
+import { type Check, checkOfFile, type Outcome, record, type SharedInputs } from "./journal.ts";
 
-/** The variable that gives the reporter the checksum of the inputs that all test files of the run share. */
+/** The variable that gives the reporter the inputs that all test files of the run share, as JSON. */
 export const SHARED_INPUTS = "TEST_JOURNAL_INPUTS";
 
 function outcomeOf(file: TestModule, seconds: number): Outcome {
@@ -26,7 +26,8 @@ export default class JournalReporter implements Reporter {
 
   /** Reads the file before it runs, so that an edit during the run does not inherit the result. */
   onTestModuleQueued({ moduleId }: TestModule): void {
-    const check = checkOfFile(this.#root, relative(this.#root, moduleId), process.env[SHARED_INPUTS] ?? "");
+    const shared = JSON.parse(process.env[SHARED_INPUTS] ?? "") as SharedInputs;
+    const check = checkOfFile(this.#root, relative(this.#root, moduleId), shared);
     this.#begun.set(moduleId, { check, atMs: performance.now() });
   }
 

@@ -3,7 +3,8 @@ import { execFile } from "node:child_process";
 import { join, matchesGlob, relative } from "node:path";
 import { promisify } from "node:util";
 
-export const VITEST = join(import.meta.dirname, "../../node_modules/vitest/vitest.mjs");
+export const VITEST_IN_CHECKOUT = "node_modules/vitest/vitest.mjs";
+export const VITEST = join(import.meta.dirname, "../..", VITEST_IN_CHECKOUT);
 
 interface Listed {
   readonly file: string;
