@@ -8,7 +8,8 @@ const SEEDS = "test/simulation/{seeds,growth}.test.ts";
 /** Tests that start the redis-ha server or the guard as a separate process. They take minutes. */
 const PROCESSES = "test/unit/**/*process.test.ts";
 
-const UNIT = { ...PATIENT, setupFiles: [...PATIENT.setupFiles, "test/seed.ts"], testTimeout: 60_000 };
+/** The limits are only there against a hang. Some tests compute for 15 s, and a busy machine makes that ten times as long. */
+const UNIT = { ...PATIENT, setupFiles: [...PATIENT.setupFiles, "test/seed.ts"], testTimeout: 300_000, hookTimeout: 300_000 };
 const UNIT_FILES = "test/{unit,scenarios,simulation}/**/*.test.ts";
 
 /**
@@ -16,13 +17,14 @@ const UNIT_FILES = "test/{unit,scenarios,simulation}/**/*.test.ts";
  * test/shared-process.ts fails a file that is missing here.
  */
 const OWN_PROCESS = [
-  // They replace a module.
+  // They replace a module, or one of its exports.
   "bench/failover",
   "cli/install-forbid",
   "demo/ways",
   "handlers/background",
   "handlers/cut",
   "handlers/memory-budget",
+  "model/settings",
   // It sets a variable that a module reads when it is loaded.
   "demo/download",
   // They count the objects or measure the memory of the process.
@@ -52,6 +54,8 @@ export default defineConfig({
           include: [UNIT_FILES],
           exclude: [PROCESSES, SEEDS, ...OWN_PROCESS],
           isolate: false,
+          // Node loads the files itself, as it does for the program. That takes a quarter less CPU time than Vite's loader.
+          experimental: { viteModuleRunner: false, nodeLoader: false },
           setupFiles: [...UNIT.setupFiles, "test/shared-process.ts"],
         },
       },

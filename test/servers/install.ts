@@ -31,8 +31,9 @@ interface Source {
   readonly suites: readonly string[];
 }
 
+const OLDEST_REDIS: Source = { name: "redis", suites: ["bookworm"] };
 const SOURCES: readonly Source[] = [
-  { name: "redis", suites: ["bookworm"] },
+  OLDEST_REDIS,
   { name: "redis", suites: ["trixie"] },
   { name: "valkey", suites: ["trixie"] },
   { name: "valkey", suites: ["forky", "sid"] },
@@ -48,8 +49,10 @@ export function serverBinaries(): Promise<readonly ServerBinary[]> {
   return installed;
 }
 
+/** For tests that need just any server, and should not wait for the download of the others. */
+export const oldestRedis = (): Promise<ServerBinary> => install(OLDEST_REDIS);
+
 async function installAll(): Promise<readonly ServerBinary[]> {
-  await mkdir(cache, { recursive: true });
   const found: ServerBinary[] = [];
   for (const source of SOURCES) found.push(await install(source));
   return found;
@@ -60,6 +63,7 @@ async function install(source: Source): Promise<ServerBinary> {
     const folder = join(cache, `${suite}-${source.name}`);
     if (await exists(join(folder, "done"))) return describe(source.name, folder);
   }
+  await mkdir(cache, { recursive: true });
   return lock(async () => {
     const failures: string[] = [];
     for (const suite of source.suites) {

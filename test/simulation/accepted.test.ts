@@ -20,7 +20,7 @@ const SEEDS = 15;
 const pool = new WorkerPool(1);
 afterAll(() => pool.end());
 
-test.each(readdirSync(FOLDER))("%s has its documented loss", { timeout: 120_000 }, async (file) => {
+test.each(readdirSync(FOLDER))("%s has its documented loss", async (file) => {
   const { count, log } = LOSSES[file];
   const plan = readPlan(join(FOLDER, file));
   let verdict = await pool.run(plan, true);

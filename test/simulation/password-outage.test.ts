@@ -28,7 +28,7 @@ test.each([
   ["with stale watches", [staleWatches], {}],
   ["with a silent sentinel", [silentSentinel], {}],
   ["if they were given the former password before", [staleWatches, silentSentinel, earlierRestart], onVolumes],
-])("the sentinels keep the recovered master %s", { timeout: 120_000 }, async (_, more, shape) => {
+])("the sentinels keep the recovered master %s", async (_, more, shape) => {
   const faults = [...OUTAGE, ...more].sort((one, other) => one.at - other.at);
   const { broken, why, log } = await pool.run({ ...BASE, shape: { ...BASE.shape, ...shape }, faults }, true);
   const killedAt = log.findIndex((line) => line.includes("is killed"));

@@ -12,7 +12,7 @@ const FOLDER = join(import.meta.dirname, "regressions");
 const pool = new WorkerPool(1);
 afterAll(() => pool.end());
 
-test.each(readdirSync(FOLDER))("%s breaks no invariant", { timeout: 120_000 }, async (file) => {
+test.each(readdirSync(FOLDER))("%s breaks no invariant", async (file) => {
   const { broken, why } = await pool.run(readPlan(join(FOLDER, file)), false);
   expect({ broken, why }).toEqual({ broken: "", why: "" });
 });

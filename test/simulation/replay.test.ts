@@ -12,13 +12,11 @@ const SEED = 8;
 
 function replay(file: string): { text: string; status: number | null } {
   const main = join(import.meta.dirname, "main.ts");
-  const { stdout, stderr, status } = spawnSync(execPath, [main, "--replay", file], { encoding: "utf8", timeout: 60_000 });
+  const { stdout, stderr, status } = spawnSync(execPath, [main, "--replay", file], { encoding: "utf8", timeout: 250_000 });
   return { text: `${stdout}${stderr}`, status };
 }
 
-test("--replay repeats the run of a saved plan, and a plan with one fault less gives a different run", {
-  timeout: 120_000,
-}, async () => {
+test("--replay repeats the run of a saved plan, and a plan with one fault less gives a different run", async () => {
   const folder = mkdtempSync(join(tmpdir(), "replay-"));
   const file = join(folder, "plan.json");
   const pool = new WorkerPool(1);

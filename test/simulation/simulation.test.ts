@@ -12,7 +12,7 @@ test("the same seed gives the same run, and the next seed a different one", asyn
   for (const seed of [...seeds, ...seeds]) hashes.push((await pool.run(seed, false)).hash);
   expect(hashes.slice(3)).toEqual(hashes.slice(0, 3));
   expect(new Set(hashes).size).toBe(3);
-}, 60_000);
+});
 
 test("the group is healthy again after the death of its master", async () => {
   const plan: Plan = {
@@ -36,4 +36,4 @@ test("the group is healthy again after the death of its master", async () => {
     /FAULT +kill redis target=master[\s\S]*MasterDead[\s\S]*becomes a master[\s\S]*FailedOver[\s\S]*is well again/,
   );
   expect(verdict.acknowledged).toBeGreaterThan(10);
-}, 60_000);
+});

@@ -220,7 +220,7 @@ describe("keepCertificates", () => {
     expect(one.pairs.length).toBeGreaterThanOrEqual(3);
     // Allow additional reasons. If the machine stalls for seconds, a certificate can expire and be repaired.
     expect(reasons).toEqual(expect.arrayContaining(["CertificateCreated", "CertificateRenewed"]));
-  }, 20_000);
+  });
 });
 
 function call(server: Server, ca: string, servername: string): Promise<number> {

@@ -112,7 +112,8 @@ test("of many clients that do not read a large answer, only a few stay connected
   );
   const lazy = Array.from({ length: 10 }, () => connect(port, "127.0.0.1").pause());
   for (const one of lazy) one.on("error", () => undefined).write("GET /timelines HTTP/1.1\r\nHost: x\r\n\r\n");
-  await expect.poll(() => closed, { timeout: 10_000 }).toBe(6);
+  // One answer counts as at most a quarter of MAX_UNSENT, so four fit.
+  await expect.poll(() => closed).toBe(lazy.length - 4);
   for (const one of lazy) one.destroy();
   await admin.close();
 });

@@ -38,7 +38,7 @@ let bundled: Metafile;
 beforeAll(async () => {
   [authority, bundled] = await Promise.all([createAuthority(), buildProgram(folder)]);
   writeFileSync(join(folder, "ca.crt"), authority.ca);
-}, 120_000);
+});
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function listening(server: Server): Promise<number> {
@@ -92,7 +92,6 @@ const run = (args: readonly string[], env: object = {}): Promise<Result> =>
   });
 
 const paths = ({ seen }: Api): string => seen.map(({ path }) => path).join("\n");
-const SLOW = { timeout: 60_000 };
 
 test("the bundle has the library's reader of kubeconfigs, but not its API client", () => {
   const files = Object.keys(bundled.inputs).filter((file) => file.startsWith("node_modules/"));
@@ -100,7 +99,7 @@ test("the bundle has the library's reader of kubeconfigs, but not its API client
   expect(files.filter((file) => /client-node\/dist\/gen\/(apis|models|types)|\/undici\//.test(file))).toEqual([]);
 });
 
-test("in a pod, KUBECONFIG chooses the cluster, and the first of its files wins", SLOW, async () => {
+test("in a pod, KUBECONFIG chooses the cluster, and the first of its files wins", async () => {
   const [own, first, second] = [await startApi(), await startApi(), await startApi()];
   const files = [write(""), join(folder, "missing"), kubeconfig(first), kubeconfig(second)];
   const env = { KUBERNETES_SERVICE_HOST: "127.0.0.1", KUBERNETES_SERVICE_PORT: own.port, KUBECONFIG: files.join(delimiter) };
@@ -117,19 +116,19 @@ test.each([
   ["--namespace=first status -n last", "/namespaces/last/services"],
   ["--context b status", "/namespaces/of-b/services"],
   ["-A status", "/api/v1/services"],
-])("redis-ha %s", SLOW, async (line, path) => {
+])("redis-ha %s", async (line, path) => {
   const api = await startApi();
   expect(await run(["--kubeconfig", kubeconfig(api), ...line.split(" ")])).toMatchObject({ code: 0 });
   expect(paths(api)).toContain(path);
 });
 
-test("a command without a cluster ignores a global flag; install refuses a namespace", SLOW, async () => {
+test("a command without a cluster ignores a global flag; install refuses a namespace", async () => {
   expect(await run(["--context", "a", "-n", "shop", "version"])).toMatchObject({ code: 0, stderr: "" });
   expect(await run(["-n", "shop", "install"])).toMatchObject({ code: 1, stderr: expect.stringContaining("unknown option '-n'") });
   expect((await run(["-n", "shop", "--help"])).stdout).toContain("--as-group <group>");
 });
 
-test("`as` and its relatives become headers, and flags replace them", SLOW, async () => {
+test("`as` and its relatives become headers, and flags replace them", async () => {
   const api = await startApi();
   const user = { token: "t", as: "zoë", "as-uid": "7", "as-groups": ["a", "b"], "as-user-extra": { "x.test/Team": ["c", "d"] } };
   const env = { KUBECONFIG: kubeconfig(api, user) };
@@ -148,7 +147,7 @@ test("`as` and its relatives become headers, and flags replace them", SLOW, asyn
 /** Only the proxies of these tests know this server. */
 const BEHIND_PROXY = "https://api.cluster.test:6443";
 
-test("proxy-url and HTTPS_PROXY lead through an HTTP proxy, with its password and the client's certificate", SLOW, async () => {
+test("proxy-url and HTTPS_PROXY lead through an HTTP proxy, with its password and the client's certificate", async () => {
   const api = await startApi();
   const tunnels = new Set<string>();
   const proxy = createHttpServer().on("connect", ({ url, headers }, client) => {
@@ -172,7 +171,7 @@ test("proxy-url and HTTPS_PROXY lead through an HTTP proxy, with its password an
   expect((await run(["status"], { KUBECONFIG: wrongName })).stderr).toContain("does not match certificate");
 });
 
-test("a SOCKS proxy, as of `ssh -D`, gets the server's name", SLOW, async () => {
+test("a SOCKS proxy, as of `ssh -D`, gets the server's name", async () => {
   const api = await startApi();
   const names = new Set<string>();
   const proxy = createServer(async (client) => {
@@ -190,7 +189,7 @@ test("a SOCKS proxy, as of `ssh -D`, gets the server's name", SLOW, async () => 
 
 const TOKEN = `printf '{"status":{"token":"%s"}}' "$code"`;
 
-test("a login plugin shows its prompt, and reads the answer from the terminal", SLOW, async () => {
+test("a login plugin shows its prompt, and reads the answer from the terminal", async () => {
   const api = await startApi();
   const command = write(`#!/bin/sh\necho "$KUBERNETES_EXEC_INFO" >"$0.info"\necho 'Your code?' >&2\nread -r code\n${TOKEN}\n`);
   const env = envWith({ KUBECONFIG: kubeconfig(api, { exec: { command, provideClusterInfo: true } }) });
@@ -206,7 +205,7 @@ test("a login plugin shows its prompt, and reads the answer from the terminal", 
   });
 });
 
-test("without a terminal, a plugin's message goes to standard error, and a failed login is tried once", SLOW, async () => {
+test("without a terminal, a plugin's message goes to standard error, and a failed login is tried once", async () => {
   const api = await startApi();
   const status = (exec: object): Promise<Result> => run(["status", "--json"], { KUBECONFIG: kubeconfig(api, { exec }) });
   const command = write(`#!/bin/sh\necho 'Enter ABCD on your phone' >&2\ncode=t\n${TOKEN}\n`);

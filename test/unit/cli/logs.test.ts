@@ -76,7 +76,7 @@ test("logs are merged by time, with a crashed run and only this group's lines of
   expect(problems).toEqual([expect.stringMatching(/container redis-ha-sentinel in pod a is missing.*the node does not answer/)]);
 });
 
-test("following shows each line once, also after a broken stream, a crash and in a new pod", { timeout: 60_000 }, async () => {
+test("following shows each line once, also after a broken stream, a crash and in a new pod", async () => {
   const logs: Record<string, string[]> = { "a server": [at("01", "first")] };
   const { api, target } = await clusterWith(logs);
   putPod(api, "a");

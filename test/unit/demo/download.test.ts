@@ -47,6 +47,8 @@ function publish(path: string, content: Buffer | string, sums = `${basename(path
 }
 
 beforeEach(() => {
+  // The progress would read as if real downloads had failed.
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
   isSilent = false;
   rmSync(join(folder, "redis-ha"), { recursive: true, force: true });
   for (const name of KUBERNETES) {

@@ -47,6 +47,8 @@ beforeEach(() => {
   writeFileSync(usersConfig, kubeconfig("mine"));
   vi.stubEnv("PATH", bin).stubEnv("KUBECONFIG", usersConfig);
   vi.spyOn(process, "getuid").mockReturnValue(1000);
+  // The progress of a stand-in would read as if the real tool had run.
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
   for (const name of ["docker", "kubectl"]) standIn(name);
 });
 

@@ -46,4 +46,4 @@ test("an archiver is asked in the background, and counts only with the UID of it
   asked.pop()?.("other");
   await untilAsked();
   expect(reader.status).toBeUndefined();
-}, 60_000);
+});

@@ -21,17 +21,16 @@ const NAMES = tlsHostNames("shop", "cache-master");
 const shop = await namespaceTls();
 
 let folder = "";
-let binary = "";
+const binary = await redisServer();
 let authority: PemPair;
 let leaf: PemPair;
 beforeAll(async () => {
-  binary = await redisServer();
   folder = mkdtempSync(join(tmpdir(), "redis-ha-link-tls-"));
   authority = await makeAuthority(HOUR_MS, Date.now());
   leaf = await issueLeaf(authority, [NAMES[0]], HOUR_MS, Date.now());
   for (const [name, text] of Object.entries({ "tls.crt": leaf.cert, "tls.key": leaf.key, "ca.crt": authority.cert }))
     writeFileSync(join(folder, name), text);
-}, 120_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const cleanups: (() => void)[] = [];
@@ -145,38 +144,34 @@ test.each([
 test.each([
   ["speaks only TLS", true],
   ["has no TLS", false],
-])(
-  "an outsider that %s is found out, also if it starts late",
-  async (_, hasTls) => {
-    const port = await freePort();
-    const client = options();
-    const links = new GroupLinks({
-      masterName: "shop.cache",
-      wake: () => undefined,
-      onEvent: () => undefined,
-      tls: () => client,
-    });
-    cleanups.push(() => links.close());
-    const [member] = expand({ settings: { tlsSecret: "cache-tls" }, redis: { a: "master 1000" } }).members;
-    links.sync(
-      member === undefined ? [] : [{ ...member.pod, ip: "127.0.0.1", port: await freePort(), hasSentinel: false }],
-      "s3cret",
-    );
-    const plain = { pod: "plain", uid: "uid-plain", address: { ip: "127.0.0.1", port }, createdAt: 0, terminating: false };
-    const read = async (): Promise<unknown> => {
-      const [fact] = await links.readOutsiders([plain]);
-      return [fact?.redis.state, fact?.hasTls === true];
-    };
-    await expect.poll(read, { timeout: 20_000 }).toEqual(["refused", true]);
-    if (hasTls) await server(port, ["--requirepass", "s3cret"]);
-    else {
-      const started = await startServer(binary, port);
-      cleanups.push(() => started.stop());
-    }
-    await expect.poll(read, { timeout: 20_000 }).toEqual(["up", hasTls]);
-  },
-  60_000,
-);
+])("an outsider that %s is found out, also if it starts late", async (_, hasTls) => {
+  const port = await freePort();
+  const client = options();
+  const links = new GroupLinks({
+    masterName: "shop.cache",
+    wake: () => undefined,
+    onEvent: () => undefined,
+    tls: () => client,
+  });
+  cleanups.push(() => links.close());
+  const [member] = expand({ settings: { tlsSecret: "cache-tls" }, redis: { a: "master 1000" } }).members;
+  links.sync(
+    member === undefined ? [] : [{ ...member.pod, ip: "127.0.0.1", port: await freePort(), hasSentinel: false }],
+    "s3cret",
+  );
+  const plain = { pod: "plain", uid: "uid-plain", address: { ip: "127.0.0.1", port }, createdAt: 0, terminating: false };
+  const read = async (): Promise<unknown> => {
+    const [fact] = await links.readOutsiders([plain]);
+    return [fact?.redis.state, fact?.hasTls === true];
+  };
+  await expect.poll(read, { timeout: 20_000 }).toEqual(["refused", true]);
+  if (hasTls) await server(port, ["--requirepass", "s3cret"]);
+  else {
+    const started = await startServer(binary, port);
+    cleanups.push(() => started.stop());
+  }
+  await expect.poll(read, { timeout: 20_000 }).toEqual(["up", hasTls]);
+});
 
 test("a connection offers no cipher with DHE", async () => {
   const hello = Promise.withResolvers<Buffer>();

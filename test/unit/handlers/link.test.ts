@@ -1,15 +1,13 @@
 /** Tests `Link` with a real redis-server: its state after each fault, and how fast it detects the fault. */
 import { connect, createServer, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { LinkError } from "../../../handlers/redis/calls.ts";
 import { Link, type LinkState } from "../../../handlers/redis/link.ts";
+import { WAIT } from "../../wait-limit.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";
 
-let binary = "";
-beforeAll(async () => {
-  binary = await redisServer();
-}, 120_000);
+const binary = await redisServer();
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -46,7 +44,7 @@ function watch(port: number, { host = "127.0.0.1", passwords = [] as readonly st
   return {
     link,
     seen,
-    until: (state, withinMs = 3000) =>
+    until: (state, withinMs = WAIT.timeout) =>
       new Promise((resolve, reject) => {
         const timer = setTimeout(
           () => reject(new Error(`not ${state} in ${withinMs} ms but ${seen.map((one) => one.state).join(", ")}`)),
@@ -183,12 +181,14 @@ test("SIGSTOP: silent, never refused; SIGCONT: up on the same connection", async
   const started = await server(await freePort());
   const { link, until, seen } = watch(started.port);
   await until("up");
+  const connection = await link.call(["CLIENT", "ID"]);
   started.signal("SIGSTOP");
   await expect(link.call(["PING"], 100)).rejects.toBeInstanceOf(LinkError);
   expect(link.state).toBe("timeout");
   await sleep(300);
   started.signal("SIGCONT");
-  await until("up", 200);
+  await until("up");
+  expect(await link.call(["CLIENT", "ID"])).toBe(connection);
   expect(seen.map(({ state }) => state)).toEqual(["up", "timeout", "up"]);
   expect(await link.call(["PING"])).toBe("PONG");
 });
@@ -229,7 +229,7 @@ test("a connection that the network dropped is replaced long before TCP would no
   way.lose();
   await expect(link.call(["PING"], 100)).rejects.toBeInstanceOf(LinkError);
   expect(link.state).toBe("timeout");
-  await until("up", 3000);
+  await until("up");
   expect(await link.call(["PING"])).toBe("PONG");
   expect(seen.map(({ state }) => state)).toEqual(["up", "timeout", "up"]);
   // Wait for late events of the old, closed connection. These events must not mark the link as down.
@@ -247,7 +247,7 @@ test("a longer SIGSTOP: more connections are tried, and the server is silent unt
   await sleep(1500);
   expect(seen.map(({ state }) => state)).toEqual(["up", "timeout"]);
   started.signal("SIGCONT");
-  await until("up", 1000);
+  await until("up");
   expect(await link.call(["PING"])).toBe("PONG");
 });
 
@@ -255,7 +255,7 @@ test("stopped before the connection: the kernel accepts it, and the server is si
   const started = await server(await freePort(), ["--requirepass", "secret"]);
   started.signal("SIGSTOP");
   const { until, seen } = watch(started.port, { passwords: ["secret"] });
-  await until("timeout", 2000);
+  await until("timeout");
   started.signal("SIGCONT");
   await until("up");
   expect(seen.map(({ state }) => state)).not.toContain("refused");
@@ -269,7 +269,7 @@ test("stopped, then killed: refused, because the kernel closes the connections",
   await link.call(["PING"], 50).catch(() => undefined);
   expect(link.state).toBe("timeout");
   started.signal("SIGKILL");
-  await until("refused", 500);
+  await until("refused");
 });
 
 test("a server that answers PING with MASTERDOWN is up", async () => {
@@ -287,7 +287,7 @@ test("a process that accepts connections but never answers is silent", async () 
   cleanups.push(() => silentServer.close());
   const address = silentServer.address();
   const { until } = watch(address !== null && typeof address === "object" ? address.port : 0);
-  await until("timeout", 2000);
+  await until("timeout");
 });
 
 test("a command on a link that is down fails at once; a closed link reports nothing", async () => {

@@ -10,11 +10,13 @@ import type { Address, OutsiderFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";
 
+const binary = await redisServer();
+
 const IP = "127.0.0.1";
 const WAIT_MS = 20_000;
 
 async function start(options: readonly string[] = []): Promise<TestServer> {
-  const server = await startServer(await redisServer(), await freePort(), options);
+  const server = await startServer(binary, await freePort(), options);
   onTestFinished(() => server.stop());
   return server;
 }

@@ -6,8 +6,10 @@ import { missedAnswer } from "../../../model/members.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer } from "./server.ts";
 
+const binary = await redisServer();
+
 test("the time without an answer begins with the first failed read, and again after each answer", async () => {
-  const server = await startServer(await redisServer(), await freePort(), []);
+  const server = await startServer(binary, await freePort(), []);
   const links = new GroupLinks({ masterName: "shop.cache", wake: () => undefined, onEvent: () => undefined });
   onTestFinished(() => {
     links.close();
@@ -25,4 +27,4 @@ test("the time without an answer begins with the first failed read, and again af
     await vi.waitFor(async () => expect(missedAnswer(await read())).toBe(false), 10_000);
     server.signal("SIGCONT");
   }
-}, 180_000);
+});

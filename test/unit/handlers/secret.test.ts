@@ -96,7 +96,7 @@ test("with `auth: container` the copy follows its source, and stays if the sourc
       vi.advanceTimersByTime(31_000);
       expect(await made.ensure(pods(RUNNING), own, false)).toBe(true);
       check();
-    }, 20_000);
+    });
 
   expect(await made.ensure(pods(NEW), own, false)).toBe(false);
   expect(made.halted?.message).toContain("Secret env, which the pods name, does not exist");

@@ -7,16 +7,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { serverBinaries } from "../../servers/install.ts";
+import { oldestRedis } from "../../servers/install.ts";
 
-/** Path of a redis-server; throws a clear error if there is none. */
+/** Path of a redis-server. Call it at the top of a file, where the first download is not under the time limit of a test. */
 export async function redisServer(): Promise<string> {
   try {
     return execFileSync("sh", ["-c", "command -v redis-server"], { encoding: "utf8" }).trim();
   } catch {
-    const [first] = await serverBinaries();
-    if (first === undefined) throw new Error("no redis-server in PATH and none in the cache of test/servers/install.ts");
-    return first.server;
+    return (await oldestRedis()).server;
   }
 }
 

@@ -263,7 +263,7 @@ test("the group keeps its master record when it gets another master Service, and
       spec: { selector: moved },
       metadata: { annotations: { "redis-ha.io/master": "new" } },
     });
-  }, 15_000);
+  });
 });
 
 test("the former master Service leads to the master too when master-service names another one", async () => {
@@ -276,7 +276,7 @@ test("the former master Service leads to the master too when master-service name
   await vi.waitFor(async () => {
     await rounds(1);
     expect(stored("older")?.spec?.selector).toEqual(moved);
-  }, 15_000);
+  });
 });
 
 test("a Service with the group's default name from another application: halted, and the message says what to do", async () => {

@@ -13,6 +13,8 @@ import { type RedisMember, redisUp } from "../../../model/members.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer } from "./server.ts";
 
+const binary = await redisServer();
+
 const IP = "127.0.0.1";
 const WAIT_MS = 20_000;
 
@@ -47,7 +49,7 @@ test.each<[string, Record<string, string>]>([
   ["sync", { PING: "PONG", REPLCONF: "OK", PSYNC: `FULLRESYNC ${"a".repeat(40)} 0` }],
 ])("a real replica in the state %s opens a new connection to the same master", async (state, replies) => {
   const { port, connections } = await silentMaster(replies);
-  const server = await startServer(await redisServer(), await freePort(), ["--replicaof", IP, String(port)]);
+  const server = await startServer(binary, await freePort(), ["--replicaof", IP, String(port)]);
   onTestFinished(() => server.stop());
   const link = new Link({ host: IP, port: server.port, passwords: () => [], name: "redis-ha", onChange: () => undefined });
   onTestFinished(() => link.close());

@@ -34,4 +34,4 @@ test("the handlers in the bundle report what their TLS process finds in a Secret
       log += bytes;
     });
   await expect.poll(() => log, { timeout: 30_000 }).toContain("Secret tls has no key tls.crt");
-}, 120_000);
+});

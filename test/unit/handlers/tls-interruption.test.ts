@@ -15,6 +15,8 @@ import { createMetrics } from "../../../report/metrics.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer } from "./server.ts";
 
+const binary = await redisServer();
+
 const LONG_WAIT = { timeout: 30_000 };
 /** The process needs longer to start than the connections have to come back, as on a busy node. */
 const SLOW_START = `data:text/javascript,Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1500)`;
@@ -33,7 +35,7 @@ async function startRedis(): Promise<number> {
   const port = await freePort();
   const files = ["--tls-cert-file", join(folder, "tls.crt"), "--tls-key-file", join(folder, "tls.key")];
   const options = ["--port", "0", "--tls-port", String(port), "--tls-auth-clients", "no", ...files];
-  const server = await startServer(await redisServer(), port, options);
+  const server = await startServer(binary, port, options);
   onTestFinished(() => {
     server.stop();
     rmSync(folder, { recursive: true });
@@ -105,4 +107,4 @@ test("while the TLS process is blocked or replaced, no group decides that its se
   expect([early, [...evil.states]]).toEqual([[], []]);
   expect([[...shop.reasons], [...evil.reasons]]).toEqual([[], [REASON.HaltedTlsSuspended]]);
   expect([shop.group.view().halted, evil.group.view().halted?.reason]).toEqual([undefined, REASON.HaltedTlsSuspended]);
-}, 120_000);
+});

@@ -17,7 +17,6 @@ import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
 import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
 import { Watchdog } from "../../../handlers/tls/watchdog.ts";
 
-vi.setConfig({ testTimeout: 60_000 });
 const PATIENT = { timeout: 30_000 };
 const HOUR_MS = 3_600_000;
 const authority = await makeAuthority(HOUR_MS, Date.now());

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { MAX_EVENTS_IN_LIST, type ObjectWatch, watchObjects } from "../../../kube/watch.ts";
@@ -56,18 +56,20 @@ describe("watchObjects", () => {
     expect([...one.items().keys()]).toEqual(["ns/b"]);
   });
 
-  test("an event takes milliseconds (median)", async () => {
-    const latencies: number[] = [];
-    let sentAt = 0;
-    await started({ onEvent: () => void latencies.push(performance.now() - sentAt) });
+  test("an event waits for no timer and no request", async () => {
+    let arrived = (): void => undefined;
+    await started({ onEvent: () => arrived() });
+    const requests = api.seen.length;
+    // No timer fires from here on, so an event that waited for one would never arrive.
+    vi.useFakeTimers({ toFake: ["setTimeout", "setInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
     for (let round = 0; round < 20; round += 1) {
-      sentAt = performance.now();
-      api.put(at("a"), pod("a"));
-      await vi.waitFor(() => expect(latencies.length).toBe(round + 1), { interval: 1 });
+      await new Promise<void>((resolve) => {
+        arrived = resolve;
+        api.put(at("a"), pod("a"));
+      });
     }
-    latencies.sort((a, b) => a - b);
-    // The latency is 1 to 2 ms on an idle machine. The limit allows for a busy machine.
-    expect(latencies[10]).toBeLessThan(100);
+    expect(api.seen).toHaveLength(requests);
   });
 
   test("continues after the stream broke", async () => {

@@ -35,7 +35,7 @@ const STEPS = [
   ...Array<"answer">(14).fill("answer"),
 ] as const;
 
-test("no two pods ever run on one claim, under concurrent admissions and several leaders", { timeout: 300_000 }, async () => {
+test("no two pods ever run on one claim, under concurrent admissions and several leaders", async () => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...STEPS), fc.noBias(fc.nat(99))), { minLength: 300, maxLength: 300 });
   const property = fc.asyncProperty(steps, fc.boolean(), async (all, hasPlainPod) => {
     const cluster = new StandIn();

@@ -6,9 +6,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-test("it succeeds only after the grant, and fails if its pod is evicted before", { timeout: 60_000 }, async ({
-  onTestFinished,
-}) => {
+test("it succeeds only after the grant, and fails if its pod is evicted before", async ({ onTestFinished }) => {
   const cwd = mkdtempSync(join(tmpdir(), "redis-ha-grant-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   execFileSync("gcc", ["-o", "install", join(import.meta.dirname, "../../../docker/install.c")], { cwd });

@@ -14,7 +14,7 @@ let packages: BundledPackage[] = [];
 
 beforeAll(async () => {
   packages = await release(folder);
-}, 120_000);
+});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -253,7 +253,7 @@ describe("connections", () => {
     );
     expect((await client.post("/mutate/pods", review(redisPod()))).status).toBe(200);
     expect(await answered).toMatch(/^HTTP\/1\.1 408/);
-  }, 60_000);
+  });
 
   test("invalid TLS data does no harm", async () => {
     const { port } = served.webhook.app.server.address() as AddressInfo;

@@ -184,7 +184,7 @@ test("a valid pod or workload with an arbitrary value in any place: no exception
     { numRuns: 5_000 },
   );
   expect(patched).toBeGreaterThan(500);
-}, 90_000);
+});
 
 /** Replaces the value at one place of a document. */
 function putAnywhere(document: JsonObject, place: number, value: Json): void {
