@@ -6,11 +6,11 @@ import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { LOG_FOLDER } from "../test/log-folder.ts";
 import { shellCommand } from "./failures.ts";
-import { type Result, sumOf } from "./stage-result.ts";
 import { checksumOf, checksumOfVariables, type Fingerprint, fingerprintOf } from "./resume/fingerprint.ts";
 import { type Check, checkOfFile, outcomeOfExit, record, type SharedInputs } from "./resume/journal.ts";
 import { SHARED_INPUTS } from "./resume/reporter.ts";
 import { testFiles, VITEST, VITEST_IN_CHECKOUT } from "./resume/test-files.ts";
+import { type Result, sumOf } from "./stage-result.ts";
 import { countReport } from "./vitest-report.ts";
 
 export interface Limits {

@@ -32,60 +32,56 @@ async function follows(pod: Pod, master: Pod): Promise<void> {
 test.concurrent.each([
   ["redis", "7.0", "dash"],
   ["valkey", "9.", "ash"],
-] as const)(
-  "%s %s: only a server that has followed a master can be elected",
-  async (name, version, shell: Shell) => {
-    const binary = servers.find((candidate) => candidate.name === name && candidate.version.startsWith(version));
-    if (binary === undefined) throw new Error(`no ${name} ${version}`);
-    const sandbox = await Sandbox.make(binary, shell);
-    try {
-      const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
-      const [master, full, empty] = pods;
-      await sandbox.publish(pods);
-      for (const pod of pods) {
-        pod.startSentinel();
-        pod.startRedis([...AOF, "--replica-priority", "50"], { env: pod === empty ? BY_ANNOTATION : {} });
-      }
-      for (const pod of pods) await pod.up();
-      await master.call("replicaof", "no", "one");
-      for (const pod of pods) {
-        await until("the sentinel", async () => (await pod.callSentinel("ping"))[0] === "PONG");
-        await pod.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "2");
-        const settings = ["auth-pass", PASSWORD, "down-after-milliseconds", "2000", "failover-timeout", "2000"];
-        expect(await pod.callSentinel("sentinel", "set", GROUP, ...settings)).toEqual(["OK"]);
-      }
-      for (const pod of [full, empty]) await follows(pod, master);
-      await until("the user's priority", async () => (await priority(full)) === "50" && (await priority(master)) === "50");
-      await until("the annotation's priority", async () => (await priority(empty)) === "70");
-      for (const pod of pods) await until("all replicas known", async () => (await pod.monitored())["num-slaves"] === "2");
-      for (let key = 0; key < 100; key++) await master.call("set", `key${key}`, "value");
-      await untilKey(pods, "key99");
-
-      for (const pod of pods) pod.redis.kill();
-      for (const pod of pods) await pod.redis.ended;
-      await rm(empty.data, { recursive: true });
-      await mkdir(empty.data);
-      // The master stays down.
-      full.startRedis([...AOF, "--replica-priority", "50"]);
-      empty.startRedis(AOF);
-      for (const pod of [full, empty]) await pod.up();
-      await until("the sentinels to miss the master", async () => (await full.monitored()).flags?.includes("o_down"), 20_000);
-      await pause(ELECTION_MS);
-      expect(await Promise.all([full, empty].map((pod) => pod.role()))).not.toContain("master");
-      expect(await Promise.all([full, empty].map(priority))).toEqual(["0", "0"]);
-
-      // Promote the server with the data, as a user or the handlers would.
-      await full.call("replicaof", "no", "one");
-      await empty.call("replicaof", full.ip, "6379");
-      await follows(empty, full);
-      // Do not expect all 100 keys. With `appendfsync everysec` and a slow disk, Redis writes to the AOF up to 2 s
-      // late, so a killed server can lose its last writes.
-      expect(await full.call("dbsize")).not.toEqual(["0"]);
-      expect(await empty.call("dbsize")).toEqual(await full.call("dbsize"));
-      await until("electable again", async () => (await priority(full)) === "50" && (await priority(empty)) === "100");
-    } finally {
-      await sandbox.close();
+] as const)("%s %s: only a server that has followed a master can be elected", async (name, version, shell: Shell) => {
+  const binary = servers.find((candidate) => candidate.name === name && candidate.version.startsWith(version));
+  if (binary === undefined) throw new Error(`no ${name} ${version}`);
+  const sandbox = await Sandbox.make(binary, shell);
+  try {
+    const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
+    const [master, full, empty] = pods;
+    await sandbox.publish(pods);
+    for (const pod of pods) {
+      pod.startSentinel();
+      pod.startRedis([...AOF, "--replica-priority", "50"], { env: pod === empty ? BY_ANNOTATION : {} });
     }
-  },
-  90_000,
-);
+    for (const pod of pods) await pod.up();
+    await master.call("replicaof", "no", "one");
+    for (const pod of pods) {
+      await until("the sentinel", async () => (await pod.callSentinel("ping"))[0] === "PONG");
+      await pod.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "2");
+      const settings = ["auth-pass", PASSWORD, "down-after-milliseconds", "2000", "failover-timeout", "2000"];
+      expect(await pod.callSentinel("sentinel", "set", GROUP, ...settings)).toEqual(["OK"]);
+    }
+    for (const pod of [full, empty]) await follows(pod, master);
+    await until("the user's priority", async () => (await priority(full)) === "50" && (await priority(master)) === "50");
+    await until("the annotation's priority", async () => (await priority(empty)) === "70");
+    for (const pod of pods) await until("all replicas known", async () => (await pod.monitored())["num-slaves"] === "2");
+    for (let key = 0; key < 100; key++) await master.call("set", `key${key}`, "value");
+    await untilKey(pods, "key99");
+
+    for (const pod of pods) pod.redis.kill();
+    for (const pod of pods) await pod.redis.ended;
+    await rm(empty.data, { recursive: true });
+    await mkdir(empty.data);
+    // The master stays down.
+    full.startRedis([...AOF, "--replica-priority", "50"]);
+    empty.startRedis(AOF);
+    for (const pod of [full, empty]) await pod.up();
+    await until("the sentinels to miss the master", async () => (await full.monitored()).flags?.includes("o_down"), 20_000);
+    await pause(ELECTION_MS);
+    expect(await Promise.all([full, empty].map((pod) => pod.role()))).not.toContain("master");
+    expect(await Promise.all([full, empty].map(priority))).toEqual(["0", "0"]);
+
+    // Promote the server with the data, as a user or the handlers would.
+    await full.call("replicaof", "no", "one");
+    await empty.call("replicaof", full.ip, "6379");
+    await follows(empty, full);
+    // Do not expect all 100 keys. With `appendfsync everysec` and a slow disk, Redis writes to the AOF up to 2 s
+    // late, so a killed server can lose its last writes.
+    expect(await full.call("dbsize")).not.toEqual(["0"]);
+    expect(await empty.call("dbsize")).toEqual(await full.call("dbsize"));
+    await until("electable again", async () => (await priority(full)) === "50" && (await priority(empty)) === "100");
+  } finally {
+    await sandbox.close();
+  }
+});

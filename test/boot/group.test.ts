@@ -32,7 +32,6 @@ test.concurrent.each([
       await sandbox.close();
     }
   },
-  180_000,
 );
 
 /**

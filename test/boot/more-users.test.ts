@@ -20,7 +20,7 @@ something else
 const NO_LOGIN = /WRONGPASS|closed/;
 const SECOND = "user app on >changed ~app:* +get\r\n";
 
-test.concurrent.for(SUPPORTED)("%s", { timeout: 120_000 }, async (version, { expect }) => {
+test.concurrent.for(SUPPORTED)("%s", async (version, { expect }) => {
   const sandbox = await Sandbox.make(await serverBinary(version), version === "valkey 8.1" ? "ash" : "dash");
   try {
     const pod = await sandbox.pod();

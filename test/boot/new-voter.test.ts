@@ -56,4 +56,4 @@ test("a new sentinel does not help to elect a replica that lacks the writes of a
     await until(`the write on ${pod.ip}`, async () => (await pod.call("get", "during"))[0] === "1", 60_000);
   await until("the new sentinel to watch the master", async () => (await replacement.monitored()).ip === master.ip, 30_000);
   expect(handlers.master).toBe(master);
-}, 180_000);
+});

@@ -15,7 +15,7 @@ import type { Login } from "./ask.ts";
 import { DOCKER_FOLDER } from "./docker-folder.ts";
 import { guardBinary } from "./guard-binary.ts";
 import { Pod } from "./pod.ts";
-import { collectLogs } from "./test-logs.ts";
+import { collectLogs, runningTest } from "./running-test.ts";
 import { refuseWildcardListeners } from "./wildcard.ts";
 
 const run = promisify(execFile);
@@ -33,6 +33,7 @@ export class Sandbox {
   readonly #network: string;
   readonly #ipv6: boolean;
   readonly #pods: Pod[] = [];
+  readonly #test = runningTest.getStore();
   readonly binary: ServerBinary;
   readonly shell: Shell;
   readonly password: string;
@@ -46,6 +47,7 @@ export class Sandbox {
     this.password = password;
     this.#network = ipv6 ? `fd99:${network.replaceAll(".", ":")}::` : `${network}.`;
     this.#ipv6 = ipv6;
+    this.#test?.openSandboxes.add(this);
   }
 
   /** @param options `ipv6`: the pods have IPv6 addresses, which needs the rights of root */
@@ -124,12 +126,13 @@ export class Sandbox {
   }
 
   async close(): Promise<void> {
+    this.#test?.openSandboxes.delete(this);
     try {
       await refuseWildcardListeners();
     } finally {
       for (const pod of this.#pods) pod.kill();
       for (const { ip } of this.#pods) await this.#assign("delete", ip);
-      await collectLogs(this.#folder);
+      if (this.#test !== undefined) await collectLogs(this.#folder, this.#test);
       await rm(this.#folder, { recursive: true, force: true, maxRetries: 5 });
     }
   }

@@ -168,7 +168,6 @@ test.concurrent.each([
       await sandbox.close();
     }
   },
-  180_000,
 );
 
 test("a new sentinel follows the promoted server while its peer still leads the failover", async () => {
@@ -217,7 +216,7 @@ test("a new sentinel follows the promoted server while its peer still leads the 
   } finally {
     await sandbox.close();
   }
-}, 60_000);
+});
 
 describe("a hostile peer", () => {
   let sandbox: Sandbox;

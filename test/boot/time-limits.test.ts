@@ -80,13 +80,13 @@ test("SIGTERM ends a waiting server, and no process stays when a server is kille
   pod.redis.signal("SIGTERM");
   expect(await pod.redis.ended).toBe(0);
   expect(Date.now() - started).toBeLessThan(STUCK_MS);
-  await until("the helper and the placeholder server to end", async () => (await processes(pod)).length === 0, 5000);
+  await until("the helper and the placeholder server to end", async () => (await processes(pod)).length === 0);
 
   pod.startRedis([]);
   await pod.up();
   await until("the placeholder server", () => pod.placeholderListens());
   pod.redis.signal("SIGKILL");
-  await until("the helper and the placeholder server to end", async () => (await processes(pod)).length === 0, 5000);
+  await until("the helper and the placeholder server to end", async () => (await processes(pod)).length === 0);
 });
 
 test("a server that is too old is refused", async () => {

@@ -68,64 +68,60 @@ test.concurrent.each([
   ["redis", "8.0"],
   ["valkey", "8."],
   ["valkey", "9."],
-] as const)(
-  "%s %s: replication, sentinels, a renewed certificate of another CA, and a hand-over",
-  async (name, version) => {
-    const sandbox = await Sandbox.make(await serverBinary(`${name} ${version}`), name === "valkey" ? "ash" : "dash");
-    try {
-      const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
-      const [first, second, third] = pods;
-      await renew(sandbox, join(first.home, "certificates"));
-      await sandbox.publish(pods);
-      for (const pod of pods) {
-        pod.startSentinel(TURN);
-        pod.startRedis([]);
-      }
-      for (const pod of pods) expect(await pod.up()).toMatch(/^slave .* 6378 connect/);
-      await first.call("replicaof", "no", "one");
-      for (const pod of [second, third]) await pod.call("replicaof", first.ip, "6379");
-      for (const pod of pods) {
-        expect(await pod.callSentinel("sentinel", "monitor", GROUP, first.ip, "6379", "2")).toEqual(["OK"]);
-        expect(await pod.callSentinel("sentinel", "set", GROUP, "auth-pass", PASSWORD)).toEqual(["OK"]);
-      }
-      await untilWhole(pods, first);
-      expect(await pingWithoutTls(first.ip, 6379)).not.toContain("PONG");
-      expect(await pingWithoutTls(first.ip, SENTINEL_PORT)).not.toContain("PONG");
-
-      await renew(sandbox, join(first.home, "certificates"));
-      for (const pod of pods) await until(`the new certificate of ${pod.ip}`, () => isTrusted(pod, 6379), 20_000);
-      let remaining: Pod[] = [...pods];
-      while (remaining.length > 0) {
-        const ended = await until(
-          "a sentinel to end",
-          async () => remaining.find(({ sentinel }) => sentinel.code !== undefined),
-          30_000,
-        );
-        expect(
-          remaining.filter(({ sentinel }) => sentinel.code !== undefined),
-          "one at a time",
-        ).toEqual([ended]);
-        // Restart the container, as the kubelet does.
-        ended.startSentinel(TURN);
-        await until(`the new certificate of the sentinel ${ended.ip}`, () => isTrusted(ended, SENTINEL_PORT));
-        remaining = remaining.filter((pod) => pod !== ended);
-      }
-      await untilWhole(pods, first);
-      expect((await first.monitored())["config-epoch"], "there was no failover").toBe("0");
-
-      await first.seesElectable();
-      await first.call("set", "key", "value");
-      const { code, log } = await first.preStop({ REDIS_HA_PRESTOP_HANDLERS_S: "0" });
-      expect(code, log).toBe(0);
-      expect(await first.role()).toMatch(/^slave /);
-      const master = (await second.role()) === "master" ? second : third;
-      expect(await master.call("get", "key")).toEqual(["value"]);
-    } finally {
-      await sandbox.close();
+] as const)("%s %s: replication, sentinels, a renewed certificate of another CA, and a hand-over", async (name, version) => {
+  const sandbox = await Sandbox.make(await serverBinary(`${name} ${version}`), name === "valkey" ? "ash" : "dash");
+  try {
+    const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
+    const [first, second, third] = pods;
+    await renew(sandbox, join(first.home, "certificates"));
+    await sandbox.publish(pods);
+    for (const pod of pods) {
+      pod.startSentinel(TURN);
+      pod.startRedis([]);
     }
-  },
-  150_000,
-);
+    for (const pod of pods) expect(await pod.up()).toMatch(/^slave .* 6378 connect/);
+    await first.call("replicaof", "no", "one");
+    for (const pod of [second, third]) await pod.call("replicaof", first.ip, "6379");
+    for (const pod of pods) {
+      expect(await pod.callSentinel("sentinel", "monitor", GROUP, first.ip, "6379", "2")).toEqual(["OK"]);
+      expect(await pod.callSentinel("sentinel", "set", GROUP, "auth-pass", PASSWORD)).toEqual(["OK"]);
+    }
+    await untilWhole(pods, first);
+    expect(await pingWithoutTls(first.ip, 6379)).not.toContain("PONG");
+    expect(await pingWithoutTls(first.ip, SENTINEL_PORT)).not.toContain("PONG");
+
+    await renew(sandbox, join(first.home, "certificates"));
+    for (const pod of pods) await until(`the new certificate of ${pod.ip}`, () => isTrusted(pod, 6379), 20_000);
+    let remaining: Pod[] = [...pods];
+    while (remaining.length > 0) {
+      const ended = await until(
+        "a sentinel to end",
+        async () => remaining.find(({ sentinel }) => sentinel.code !== undefined),
+        30_000,
+      );
+      expect(
+        remaining.filter(({ sentinel }) => sentinel.code !== undefined),
+        "one at a time",
+      ).toEqual([ended]);
+      // Restart the container, as the kubelet does.
+      ended.startSentinel(TURN);
+      await until(`the new certificate of the sentinel ${ended.ip}`, () => isTrusted(ended, SENTINEL_PORT));
+      remaining = remaining.filter((pod) => pod !== ended);
+    }
+    await untilWhole(pods, first);
+    expect((await first.monitored())["config-epoch"], "there was no failover").toBe("0");
+
+    await first.seesElectable();
+    await first.call("set", "key", "value");
+    const { code, log } = await first.preStop({ REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+    expect(code, log).toBe(0);
+    expect(await first.role()).toMatch(/^slave /);
+    const master = (await second.role()) === "master" ? second : third;
+    expect(await master.call("get", "key")).toEqual(["value"]);
+  } finally {
+    await sandbox.close();
+  }
+});
 
 test("after the expiry of its certificate the server still loads a renewed one, and the sentinel ends to restart with it", async () => {
   const [binary] = servers;
@@ -144,7 +140,7 @@ test("after the expiry of its certificate the server still loads a renewed one, 
   } finally {
     await sandbox.close();
   }
-}, 90_000);
+});
 
 test("a missing file is reported, and no server starts", async () => {
   const [binary] = servers;

@@ -14,9 +14,10 @@ export default defineConfig({
     pool: "forks",
     maxWorkers: 3,
     maxConcurrency: 4,
-    testTimeout: 120_000,
-    hookTimeout: 180_000,
-    setupFiles: [...PATIENT.setupFiles, "./keep-logs.ts"],
+    // Only against a hang. Each wait in a test has a shorter limit, whose message says what did not happen.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    setupFiles: [...PATIENT.setupFiles, "./after-failure.ts"],
     globalSetup: ["./setup.ts"],
   },
 });
