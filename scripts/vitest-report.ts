@@ -18,6 +18,9 @@ interface FileReport {
   }[];
 }
 
+/** The report has only the stack of an error, and that of a timeout begins with this placeholder. */
+const TIMEOUT_IN_REPORT = "Error: STACK_TRACE_ERROR";
+
 export interface EndedRun {
   readonly root: string;
   readonly project: string;
@@ -40,7 +43,7 @@ function failuresIn({ name, status, message, assertionResults: tests }: FileRepo
     .filter((test) => test.status === "failed")
     .map(({ fullName, failureMessages = [] }) => ({
       name: `${file}: ${fullName}`,
-      reason: failureMessages.join("\n"),
+      reason: failureMessages.join("\n").replaceAll(TIMEOUT_IN_REPORT, "The test or one of its hooks ran out of time."),
       command: run.commandFor(file, "-t", exactly(fullName)),
     }));
   const failedAsFile = failures.length === 0 && (status === "failed" || tests.length === 0);

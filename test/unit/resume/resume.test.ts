@@ -214,6 +214,12 @@ test("a failure names its logs, and a command that runs only that test with the 
   expect(ran()).toEqual(["failed=9"]);
 });
 
+test("the reason of a timeout says so", async () => {
+  write("a.test.js", 'test("hangs", () => new Promise(() => {}), 1);');
+  const { failures } = await vitest("small", "dot").start(checkoutAt(root), LIMITS);
+  expect(failures.map(({ reason }) => reason)).toEqual([expect.stringContaining("ran out of time")]);
+});
+
 test("a repeated run lists each test that did not always pass", () => {
   const [broken, unstable] = ["broken", "unstable"].map((name) => ({ name, reason: "" }));
   expect(describeRounds([[broken, unstable], [broken], [unstable, broken]]).split("\n")).toEqual([
