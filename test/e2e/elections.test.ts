@@ -46,8 +46,11 @@ async function writeKeys(group: Group): Promise<void> {
 
 async function expectKeysOnEveryPod(group: Group): Promise<void> {
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(THREE));
-  for (const { status } of await group.pods())
-    expect(await group.client.command(await group.at(status?.podIP ?? ""), "EXISTS", ...KEYS)).toBe(KEYS.length);
+  // The link of a former master is up before its pause is lifted, and only then does it apply the replicated writes.
+  await waitUntil("the keys on every pod", WHOLE_MS, async () => {
+    for (const { status } of await group.pods())
+      expect(await group.client.command(await group.at(status?.podIP ?? ""), "EXISTS", ...KEYS)).toBe(KEYS.length);
+  });
 }
 
 /** How often a sentinel has won an election, and then found no server that it could promote. */
