@@ -44,8 +44,6 @@ export interface Run {
 
 export const ROOT = join(import.meta.dirname, "..");
 const JOURNAL_REPORTER = join(ROOT, "scripts/resume/reporter.ts");
-/** Node keeps compiled code here. Without it, each process and thread of a test strips the types of hundreds of files anew. */
-const COMPILE_CACHE = join(ROOT, "node_modules/.cache/node");
 const STILL_RUNNING_MS = 10_000;
 /**
  * A shell script that runs a command at the lowest priority. Linux divides CPU time between sessions first, so the
@@ -159,7 +157,7 @@ async function start(
   mkdirSync(logs, { recursive: true });
   const child = spawn("sh", ["-c", shellScript, "sh", process.execPath, resolve(root, script), ...args], {
     cwd: root,
-    env: { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env, ...variables, [LOG_FOLDER]: logs },
+    env: { ...process.env, ...variables, [LOG_FOLDER]: logs },
     detached: limits.lowestPriority,
     stdio: ["ignore", "pipe", "pipe"],
     timeout: limits.timeMs,

@@ -1,7 +1,8 @@
 /** The stages of `npm test` in their order, and what each runs at each size. */
+import { join } from "node:path";
 import { FULL_RUN } from "../test/full-run.ts";
 import { IMAGES } from "./cluster/images/preloaded.ts";
-import { both, program, type Run, vitest } from "./stage-runners.ts";
+import { both, program, ROOT, type Run, vitest } from "./stage-runners.ts";
 
 /** Each size contains the one before it. */
 export const SIZES = ["quick", "core", "ci", "all"] as const;
@@ -58,6 +59,8 @@ const ONE_IMAGE = "docker.io/library/redis:7";
 const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
 /** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests, and run at every size. */
 const SEEDS = { quick: "25", core: "250" } as const;
+/** Node keeps compiled code here. Otherwise each thread of the simulator strips the types of hundreds of files anew. */
+const WITH_COMPILE_CACHE = { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/node") };
 const TSC = "node_modules/typescript/bin/tsc";
 
 const buildParts = (images: readonly string[]): Run =>
@@ -99,7 +102,10 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   unit: {
     what: "unit tests, scenarios",
     limitMinutes: 25,
-    from: { quick: vitest("unit*", "default"), all: vitest("unit*", "default", [], FULL_RUN) },
+    from: {
+      quick: vitest("unit*", "default", [], WITH_COMPILE_CACHE),
+      all: vitest("unit*", "default", [], { ...WITH_COMPILE_CACHE, ...FULL_RUN }),
+    },
   },
   monitoring: {
     what: "the alert rules, with promtool",
