@@ -8,6 +8,7 @@ import type { Target } from "../../scripts/driver/client-pod.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { type Cell, titleOf } from "../adoption-table.ts";
+import { forChosen } from "../full-run.ts";
 import { GROUP, KEYS, Plain, STEP_MS } from "./lib/plain.ts";
 import { type Space, test } from "./lib/scenario.ts";
 import { loadSizedImage, SIZED_IMAGES } from "./lib/sized-images.ts";
@@ -58,7 +59,12 @@ describe.for(SIZED_IMAGES)("%s", (image) => {
     return plain;
   }
 
-  test.for((hasMoreWorkloads(image) ? [PARALLEL, ORDERED, ON_CLAIM] : [PARALLEL]).map((cell) => [titleOf(cell), cell] as const))(
+  const testWorkloads = (usual: Cell, ...more: Cell[]) => {
+    const titled = [usual, ...more].map((cell) => [titleOf(cell), cell] as const);
+    return forChosen(test, titled, ([, cell]) => cell === usual || hasMoreWorkloads(image));
+  };
+
+  testWorkloads(PARALLEL, ORDERED, ON_CLAIM)(
     "a scaling to 0 keeps every write although a save is slow: %s",
     TIMEOUT,
     async ([, cell], { k8s, space }) => {
@@ -82,7 +88,7 @@ describe.for(SIZED_IMAGES)("%s", (image) => {
     },
   );
 
-  test.for((hasMoreWorkloads(image) ? [IN_MEMORY, ON_CLAIM] : [IN_MEMORY]).map((cell) => [titleOf(cell), cell] as const))(
+  testWorkloads(IN_MEMORY, ON_CLAIM)(
     "the last pod does not begin to end until the plain Redis has its data: %s",
     TIMEOUT,
     async ([, cell], { k8s, space }) => {
