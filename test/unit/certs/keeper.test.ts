@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { createServer, get, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type CertificateKeeper, type KeeperOptions, keepCertificates, type ServingPair } from "../../../certs/keeper.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { MutatingWebhookConfiguration, Secret } from "../../../kube/types.ts";
@@ -193,32 +193,35 @@ describe("keepCertificates", () => {
   });
 
   test("during rotations of CA and leaf, the served certificate is always trusted, also by an API server that lags behind", async () => {
+    // These certificates live for seconds, so a machine that stalls would let them expire. This clock stands still meanwhile.
+    vi.useFakeTimers({ toFake: ["Date", "performance"] });
+    onTestFinished(() => void vi.useRealTimers());
     const lives = { caLifeMs: 5000, leafLifeMs: 3000, propagationMs: 400 };
     const [one, two] = [replica({ config: lives }), replica({ config: lives })];
     await ready();
     const LAG_MS = 200;
-    const history = [{ at: performance.now(), text: bundle() }];
+    const history = [{ at: Date.now(), text: bundle() }];
     const put = api.put;
     // Intercept writes to record exactly when the caBundle changes. Polling could see the change late on a busy
     // machine.
     api.put = (path, object) => {
       const stored = put(path, object);
-      if (path === CONFIGURATION) history.push({ at: performance.now(), text: bundle() });
+      if (path === CONFIGURATION) history.push({ at: Date.now(), text: bundle() });
       return stored;
     };
     const failures: string[] = [];
-    const startedAt = performance.now();
-    while (performance.now() - startedAt < 7500) {
-      const lagging = history.findLast(({ at }) => at <= performance.now() - LAG_MS)?.text ?? history[0]?.text ?? "";
+    const startedAt = Date.now();
+    while (Date.now() - startedAt < 7500) {
+      const lagging = history.findLast(({ at }) => at <= Date.now() - LAG_MS)?.text ?? history[0]?.text ?? "";
       for (const { pairs } of [one, two])
-        if (!lagging.includes(pairs.at(-1)?.ca ?? "none")) failures.push(`at ${performance.now() - startedAt} ms`);
+        if (!lagging.includes(pairs.at(-1)?.ca ?? "none")) failures.push(`at ${Date.now() - startedAt} ms`);
       await new Promise((resolve) => setTimeout(resolve, 10));
+      vi.advanceTimersByTime(10);
     }
     expect(failures).toEqual([]);
     const authorities = new Set(one.pairs.map(({ ca }) => ca));
     expect(authorities.size).toBeGreaterThanOrEqual(2);
     expect(one.pairs.length).toBeGreaterThanOrEqual(3);
-    // Allow additional reasons. If the machine stalls for seconds, a certificate can expire and be repaired.
     expect(reasons).toEqual(expect.arrayContaining(["CertificateCreated", "CertificateRenewed"]));
   });
 });

@@ -102,6 +102,10 @@ test("300 long reviews that are open at the same time all get an answer", async 
   let open = 0;
   served.webhook.app.server.on("request", () => ++open === 300 && allOpen.resolve(BODY.padEnd(40_000).slice(FIRST_BYTES)));
   const beginning = `${POST}content-length: 40000\r\n\r\n${BODY.padEnd(40_000).slice(0, FIRST_BYTES)}`;
-  const answers = Array.from({ length: 300 }, () => send([beginning, allOpen.promise]));
+  // The time limit of a body runs from its head, so no head is sent while other handshakes still take the CPU.
+  const allConnected = Promise.withResolvers<string>();
+  let connected = 0;
+  served.webhook.app.server.on("secureConnection", () => ++connected === 300 && allConnected.resolve(beginning));
+  const answers = Array.from({ length: 300 }, () => send([allConnected.promise, allOpen.promise]));
   expect((await Promise.all(answers)).filter((answer) => !answer.startsWith("HTTP/1.1 200"))).toEqual([]);
 });
