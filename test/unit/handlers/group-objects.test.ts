@@ -42,7 +42,8 @@ function objects(): GroupObjects {
     networkPolicies: () =>
       networkPolicyFacts(group, [], new Map([["shop/cache-redis-ha", api.objects.get(PLACE)]].filter(isThere))),
   };
-  const notifier = { report: () => undefined, raise: () => undefined, clear: () => undefined };
+  // A write that is still under way fails when the API server closes.
+  const notifier = { report: () => undefined, raise: () => undefined, clear: () => undefined, logFailure: () => undefined };
   const options = { kube: api.kube, group, source, log: silentLog(), handlersNamespace: "redis-ha-system" };
   return new GroupObjects(options as unknown as GroupOptions, notifier as unknown as GroupNotifier);
 }

@@ -135,7 +135,8 @@ function keeper(): { keep: (policy: string, port?: string) => void; said: string
   const said: string[] = [];
   const policies = (): NetworkPolicy[] => [stored(), stored("deny")].filter((one) => one !== undefined);
   const options = { kube: api.kube, group: GROUP, source: { leading: () => true }, log: silentLog() };
-  const notifier = { report: (_: string, message: string) => said.push(message) };
+  const ignore = (): undefined => undefined;
+  const notifier = { report: (_: string, message: string) => said.push(message), raise: ignore, logFailure: ignore };
   const policy = new Reconciler(options as unknown as GroupOptions, notifier as unknown as GroupNotifier);
   const keep = (wanted: string, port?: string): void => {
     const facts = networkPolicyFacts(GROUP, PODS, asMap(policies()));
