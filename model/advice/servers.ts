@@ -66,6 +66,11 @@ export const ON_SERVERS = {
     const set = onServer(server, `config set maxmemory ${Math.max(1, Math.floor(bytes / MIB))}mb`);
     return say`To lower maxmemory now, run: ${set}`;
   }),
+  // By default Redis leaves the first 100 MB of gaps alone, and works with a hundredth of a core.
+  defragment: change((server: AdvisedServer) => {
+    const set = onServer(server, "config set activedefrag yes active-defrag-ignore-bytes 1mb active-defrag-cycle-min 25");
+    return say`free the gaps that evicted keys have left. A server that cannot defragment frees them slowly, as its keys are replaced. Run: ${set}`;
+  }),
   askMaster: look(({ namespace, cluster }: GroupId, words: string) =>
     command(shell`redis-ha cli ${namespace}/${cluster} --`, words),
   ),

@@ -9,6 +9,7 @@ const NO_OOM_REASON = "the test cluster's runtime does not reliably report a kil
 const BEFORE_INSTALL = "it is printed before the installation, and has no cause that could end";
 
 export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
+  defragment: "the test cluster's redis:7 is Debian's build, which cannot defragment",
   upgradeCluster: BY_PROVIDER,
   upgradeNodes: BY_PROVIDER,
   addLinuxNode: BY_PROVIDER,

@@ -6,11 +6,11 @@ import { lowestLimitOf } from "../../../model/copy-tuning.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { MIB } from "../../../model/pod-remarks.ts";
 import { LEAST_STEP, largestBuffer } from "./buffers.ts";
-import type { Source } from "./source.ts";
+import { hasGaps, type Source } from "./source.ts";
 
 export type NamedPod = ServerMemory & { readonly name: string };
 
-const STOP_WRITERS = "stop the writers until the full sync has ended; it begins by itself";
+const STOP_WRITERS = "stop the writers until the full sync has ended";
 
 /** The command that raises a pod's limit in place. A change of the workload would need the very sync that has no room. */
 export const resizeCommand = (namespace: string, { name, resize }: NamedPod, bytes: number): string | undefined =>
@@ -27,8 +27,9 @@ export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedP
   const bytes = Math.ceil(Math.max(2.5 * usage.bytes, 1.5 * (pod.memoryLimit ?? 0)) / (64 * MIB)) * 64 * MIB;
   const inManifest = `When all pods have the data, set resources.limits.memory to ${bytes / MIB}Mi in your manifest`;
   if (evicts(source) && pod.memoryLimit !== undefined) {
-    const maxmemory = Math.min(0.4 * pod.memoryLimit, 0.75 * usage.dataBytes);
-    return `let the cache evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(serverOf(facts, server.name), maxmemory).text}`;
+    const advised = serverOf(facts, server.name);
+    if (hasGaps(source)) return ADVICE.defragment(advised).text;
+    return `evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(advised, Math.min(0.4 * pod.memoryLimit, 0.75 * usage.dataBytes)).text}`;
   }
   const { namespace } = facts.group;
   const own = resizeCommand(namespace, { ...pod, name: server.name }, bytes);

@@ -80,5 +80,5 @@ export function resizeBacklog(target: Source, holder: Source, history: SourceHis
   const given = Math.min(target.pod.memoryLimit ?? Number.POSITIVE_INFINITY, usage.maxmemory || Number.POSITIVE_INFINITY);
   const larger = wholeMebibytes(Math.min(wanted, room / 4, (Number.isFinite(given) ? given : usage.dataBytes) / 16));
   const isWorthIt = larger >= Math.max(2 * present, STOCK_BACKLOG.valkey);
-  return isWorthIt ? resize(larger, "so that a replica can resume without a full copy") : [];
+  return isWorthIt ? resize(larger, "to allow a partial resync") : [];
 }

@@ -57,7 +57,7 @@ export function withinMemory(context: Context, outsider: OutsiderFact, plain: Re
       return waiting(REASON.Adopting, `redis-ha measures the writes of ${outsider.pod}, to see whether a copy has room`);
     // The comparison of the two servers would take a change that the Service does not show yet for the user's.
     if (memory.unrecordedTuning !== undefined && tuned.memory?.unrecordedTuning !== undefined)
-      return waiting(REASON.Adopting, "redis-ha records the sizes of the buffers on the master Service");
+      return waiting(REASON.Adopting, "redis-ha records its settings on the master Service");
     return next();
   })();
   return {

@@ -17,7 +17,7 @@ export interface Source {
   readonly tuning: Tuning;
 }
 
-/** Returns undefined if the server does not report its memory. */
+/** Undefined if the server does not report its memory. */
 export function sourceOf(server: ComparedServer, pod: ServerMemory, tuning: Tuning): Source | undefined {
   const { redis } = server;
   const { usage, copyLoad: load } = redis;
@@ -35,6 +35,9 @@ export const ownServers = (facts: GroupFacts): (Pick<OutsiderFact, "address"> & 
 
 /** The memory that a running sync takes, as the server has measured it. */
 export const syncBytes = ({ load }: Source): number => (load.fork?.cowBytes ?? 0) + load.bufferBytes;
+
+/** Whether evicted keys are still resident: for seconds, or with small values for long. */
+export const hasGaps = ({ usage }: Source): boolean => usage.maxmemory > 0 && usage.bytes > 1.5 * usage.maxmemory;
 
 /** The highest recent rates, because many clients write in bursts. */
 export const peakRate = ({ rates }: SourceHistory): WriteRate => ({

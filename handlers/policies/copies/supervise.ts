@@ -10,7 +10,7 @@ import { COPIES } from "../../../model/timing.ts";
 import { type NamedPod, toMakeRoom, toRaiseBuffer } from "./advice.ts";
 import { resizeBuffer } from "./buffers.ts";
 import { isNearLimit } from "./room.ts";
-import { ownServers, peakRate, type Source } from "./source.ts";
+import { hasGaps, ownServers, peakRate, type Source } from "./source.ts";
 
 export interface CopyRequest {
   readonly facts: GroupFacts;
@@ -52,7 +52,7 @@ export function supervise(request: CopyRequest, history: SourceHistory): { actio
 
 const overflow = ({ facts, source, successor }: CopyRequest): string =>
   withHelp(
-    `the writes during a full sync from ${source.server.name} exceed its ${BUFFER}, so the sync cannot end. redis-ha waits longer before each new try`,
+    `the writes during a full sync from ${source.server.name} exceed its ${BUFFER}, so it cannot end`,
     toRaiseBuffer(facts, source) ?? toMakeRoom(facts, source, successor),
   );
 
@@ -71,11 +71,10 @@ export function postpone({ facts, source }: CopyRequest, history: SourceHistory,
   return { ...history, postponed: { message, at: facts.at, pauseS, limits: limitsOf(source), changes } };
 }
 
-/** A pause ends early if the user changes a limit, or stops the writers. Evicted keys take seconds to leave the RSS. */
+/** A pause ends early if the user changes a limit, or stops the writers. */
 export function isPaused({ facts, source }: CopyRequest, history: SourceHistory): boolean {
   const { postponed } = history;
-  const isShrinking = source.usage.maxmemory > 0 && source.usage.bytes > 1.5 * source.usage.maxmemory;
-  if (postponed === undefined || (postponed.limits !== limitsOf(source) && !isShrinking)) return false;
+  if (postponed === undefined || (postponed.limits !== limitsOf(source) && !hasGaps(source))) return false;
   return facts.at < postponed.at + postponed.pauseS * 1000 && peakRate(history).changes >= postponed.changes / 4;
 }
 

@@ -228,6 +228,10 @@ test("an abort by the guard is reported, and begins a pause", () => {
   expect(rounds.said).toMatch(/CopyBrokenOff: the guard .* config set maxmemory 51mb$/m);
 });
 
+test("a cache whose evicted keys stay resident is told to defragment", () => {
+  expect(aborted({ maxmemory: 51 }).said).toMatch(/CopyPostponed: .* config set activedefrag yes /);
+});
+
 test("a server that does not evict is not told to lower maxmemory", () => {
   expect(aborted({ policy: "noeviction" }).said).toMatch(/CopyPostponed: .*--subresource=resize/);
 });
