@@ -43,7 +43,7 @@ function namesOfStatefulSet({ workload, settings, oldReplicas }: WorkloadChange,
   if (oldReplicas > 1 || forbidden.has(ANNOTATION.masterService))
     return `The names of pods will not follow the master, and a headless Service may not: ${use}`;
   if (serviceName === service) return `The name of pod ${name}-${firstOrdinal} will not follow the master: ${use}`;
-  return `Its Services and the pod's DNS name will lead to the master, headless names only when DNS caches expire. Service ${service} follows at once`;
+  return `Its Services and the pod's DNS name will lead to the master: ${service} at once, headless names when DNS caches expire`;
 }
 
 /** The last line. Each field that the webhook overrides is named, because no setting may change silently. */

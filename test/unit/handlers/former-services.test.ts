@@ -21,7 +21,7 @@ test("a round changes at most 8 former master Services, and copies only the two 
   };
   const changes = serviceRepairs(source, [], settings);
   expect(changes).toHaveLength(8);
-  expect(changes[0]?.write).toEqual({ patch: expect.objectContaining({ spec: { selector } }) });
+  expect(changes[0]?.write).toEqual({ patch: expect.objectContaining({ spec: { selector, publishNotReadyAddresses: true } }) });
 });
 
 test("a selector with thousands of keys gets no patch", () => {

@@ -8,7 +8,7 @@ import { contextAt, workload } from "./support.ts";
 const annotations = { "redis-ha.io/cluster": "cache" };
 
 test.for<[number, JsonObject, JsonObject, RegExp]>([
-  [1, {}, {}, /the pod's DNS name will lead to the master.*when DNS caches expire. Service cache-master follows at once/],
+  [1, {}, {}, /the pod's DNS name will lead to the master: cache-master at once, headless names when DNS caches expire/],
   [3, {}, {}, /names of pods will not follow.*use Service cache-master/],
   [1, { ports: [{ containerPort: 6379 }, { containerPort: 9121 }] }, {}, /the pod's DNS name will lead to the master/],
   [1, {}, { "redis-ha.io/master-service": "cache-pods" }, /cache-0 will not follow.*use Service cache-pods/],
