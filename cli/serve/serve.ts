@@ -7,14 +7,12 @@ import { watchCertificates } from "../../certs/directory.ts";
 import { type CertificateKeeper, keepCertificates, type ServingPair } from "../../certs/keeper.ts";
 import type { GroupView } from "../../handlers/group/loop.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
-import { withOwnBindings } from "../../handlers/owned/own-bindings.ts";
 import { readPool, withClasses } from "../../handlers/pool/claims.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
 import { connectKube, type Kube } from "../../kube/client.ts";
 import { lacksRight } from "../../kube/error.ts";
 import { createEventRecorder } from "../../kube/events.ts";
 import { PATH } from "../../kube/paths.ts";
-import { handlersAccount } from "../../model/names.ts";
 import { createNews } from "../../page/server/news.ts";
 import type { ServingPod } from "../../page/wire.ts";
 import type { Logger } from "../../report/log.ts";
@@ -27,6 +25,7 @@ import { isEarlierProcessOf, newIdentity, podOfIdentity } from "../identity.ts";
 import { VERSION } from "../version.ts";
 import { createAdmin } from "./admin.ts";
 import { clientCaOf } from "./client-ca.ts";
+import { handlersOptions } from "./handlers-options.ts";
 import { listen, portOf } from "./listen.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 
@@ -88,19 +87,8 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     parts.certified = await serveWebhook({ flags, kube, reporter, log, metrics });
   };
   const startGroups = async (): Promise<void> => {
-    const { namespace, watchNamespace, handlersFor, watchSecrets = false } = flags;
-    const scope = { watchNamespace, handlersFor };
     const isEarlierProcess = isEarlierProcessOf(process.env.POD_NAME);
-    const { forbidden } = injectConfig(VERSION, flags);
-    const options = { kube, reporter, log, metrics, namespace, identity, isEarlierProcess, forbidden, watchSecrets, ...scope };
-    parts.handlers = await startHandlers({
-      ...options,
-      checkFailedCreates: true,
-      rebalance: flags.rebalance,
-      growDeployments: true,
-      checkOtherControllers: true,
-      kube: withOwnBindings(kube, namespace, handlersAccount(handlersFor)),
-    });
+    parts.handlers = await startHandlers(handlersOptions(flags, { kube, reporter, log, metrics, identity, isEarlierProcess }));
   };
   // In parallel: the handlers must not wait for the webhook's first certificate.
   await Promise.all([flags.webhook ? startWebhook() : undefined, flags.handlers ? startGroups() : undefined]);
