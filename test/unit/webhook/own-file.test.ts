@@ -176,8 +176,10 @@ test("only a client-side kubectl loses the fields that the webhook overrides", (
   ]);
 });
 
-test("docs/adoption.md has the rows of the table", () => {
-  const page = readFileSync(new URL("../../../docs/adoption.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
+const RULES_PAGE = new URL("../../../docs/reference/adoption-rules.md", import.meta.url);
+
+test("docs/reference/adoption-rules.md has the rows of the table", () => {
+  const page = readFileSync(RULES_PAGE, "utf8").replaceAll(/ +/g, " ");
   const rows = ADOPTIONS.map(({ name, way, addsPod, refuses = {} }) => {
     const outcome = Object.values(refuses).flat().includes(way) ? "refused" : `\`${way}\``;
     return `| ${name} | ${outcome}${addsPod ? ", with one more pod" : ""} |`;
@@ -185,8 +187,8 @@ test("docs/adoption.md has the rows of the table", () => {
   expect(page).toContain(rows.join("\n"));
 });
 
-test("docs/adoption.md has the rows for replicas and strategy", () => {
-  const page = readFileSync(new URL("../../../docs/adoption.md", import.meta.url), "utf8").replaceAll(/ +/g, " ");
+test("docs/reference/adoption-rules.md has the rows for replicas and strategy", () => {
+  const page = readFileSync(RULES_PAGE, "utf8").replaceAll(/ +/g, " ");
   expect(page).toContain(REPLICA_ROWS.map(({ name, result, reason }) => `| ${name} | ${result} | ${reason} |`).join("\n"));
   const strategies = STRATEGY_ROWS.map(({ name, requires, refusal, reason }) => {
     const result = refusal === undefined ? (requires?.name ?? "as written") : "refused";
