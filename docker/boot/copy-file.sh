@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2154 # set by data.sh and server.sh
+# shellcheck disable=SC2154 # set by data.sh, server.sh and watch.sh
 # Keeps the file of a full copy from staying on the disk of a server that never saves. A replica stores the master's
 # data as its snapshot. Nothing would ever replace that file, so a restart would bring back keys that were deleted since.
 
@@ -53,7 +53,7 @@ track_copy() {
   fi
   tracks_copy=yes
   # The server receives the copy as temp-TIME.PID.rdb, and renames it before it loads it.
-  for received in "$dir"/temp-*."$main".rdb; do
+  for received in "$dir"/temp-*."$watched_pid".rdb; do
     if ln -f "$received" "$(copy_link)" 2>/dev/null; then return 0; fi
   done
   [ "$(info_value persistence loading "$HA_LOCAL" "$HA_PORT")" != 1 ] || ln -f "$rdb" "$(copy_link)" 2>/dev/null

@@ -45,7 +45,7 @@ keep_writes_after_copy() {
 track_rewrite() {
   [ "$major" -ge 7 ] && { [ -n "${copy_forks:-}" ] || { [ "$1" = sync ] && [ -d "$aof_dir" ]; }; } || return 0
   # shellcheck disable=SC2034 # the next round of watch.sh follows in a second
-  rounds=0 rest_s=1
+  quiet_rounds=0 rest_s=1
   rewrite_files
   [ -z "${copy_forks:-}" ] || [ -e "$writes_link" ] || ln -f "$later_writes" "$writes_link.new" 2>/dev/null
   # One reply, so that its fields describe the same moment. It comes after the link, so that it vouches for that file.

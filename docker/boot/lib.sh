@@ -289,6 +289,20 @@ best_answer() {
     }'
 }
 
+# Asks the sentinels for the master. Sets `answers` to their replies, and `named` to the master's `IP PORT` (empty if
+# they name none). Also sets `epoch`, `agreeing` and `voters` from the output of best_answer.
+ask() {
+  answers=$(ask_sentinels)
+  # shellcheck disable=SC2046 # five words
+  set -- $(printf '%s\n' "$answers" | best_answer)
+  named=${1:+$1 $2} epoch=${3:-0} agreeing=${4:-0} voters=${5:-0}
+}
+
+# These conditions read the result of the last `ask`. If the sentinels name no master, the first two are both false.
+this_server_is_named() { [ "$named" = "$HA_POD_IP $HA_PORT" ]; }
+another_server_is_named() { [ -n "$named" ] && ! this_server_is_named; }
+majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
+
 # A sentinel counts as cut off from the master if its PING has had no answer for this many ms (docs/design/partitions.md).
 HA_UNANSWERED_MS=1000
 

@@ -4,6 +4,66 @@
 # failed connections. If redis-ha-handlers does not attach the server to a master, the watcher does. It never makes the
 # server a master. It also applies changed users and certificates, ends a hold that the handlers have left, and raises
 # min-replicas-to-write.
+#
+# watch_server is the main loop. Each round asks the server for its ROLE, and runs the function of that state
+# (act_on_role). Then it sleeps (wait_for_next_round).
+#
+#   state                      ROLE shows        what the watcher does             what usually follows
+#   as_unresponsive_server     nothing           waits                             any state
+#   as_replica_without_master  the placeholder   attaches, or asks for a failover  as_syncing_replica, or as_master
+#   as_disconnected_replica    `connect`, etc.   attaches to another master        as_syncing_replica, or as_master
+#   as_syncing_replica         `sync`            waits                             as_connected_replica
+#   as_connected_replica       `connected`       settles, and protects the writes  as_disconnected_replica, or as_master
+#   as_master                  `master`          settles, and protects the writes  a state of a replica
+#
+# The watcher itself changes the state only with `attach`. The server, the handlers, Sentinel and the guard do the rest.
+
+# Sets what one round leaves for the next. A name with `_at` or `_since` is a time in seconds since 1970.
+begin_watch() {
+  # Whether the server was a master or a connected replica when it last answered.
+  settled=no
+  # Whether the server has the user's replica-priority and replica-serve-stale-data again (settle).
+  restored=no
+  # The master's offset that this replica must reach before it may be elected (has_caught_up), or empty.
+  target_offset=
+  # The process ID of the placeholder, while it runs.
+  placeholder=
+  # The text that `say` logged last, and when.
+  said='' said_at=0
+
+  # The `IP PORT` of the master that the sentinels named last (lib.sh: ask).
+  named=
+  # What the watcher must see for some time before it acts, and since when it sees that (time_observation).
+  observation='' observation_since=0
+  # When ask_failover last found a failover due.
+  failover_asked_at=0
+
+  # Since when the watcher sees that writes are held, or empty.
+  held_since=
+  # The highest min-replicas-to-write that the watcher has seen or set.
+  highest=0
+  # How many more rounds may follow after only 2 s, while `highest` is 0.
+  quick_rounds=15
+
+  # How many rounds have followed at once, because apply_users got no answer.
+  user_retries=0
+  # The last values of `named` and `observation`, and the number of rounds without news (wait_for_news).
+  news='' quiet_rounds=0
+  # What the guard saw last in await_change, and for how many seconds it may wait next.
+  digest='' patience=1
+  # What the guard saw last in `rest` (rest.sh).
+  rest_digest=
+}
+
+# Resets what the steps of a round tell wait_for_next_round.
+begin_round() {
+  # A step that needs another round sets this to the seconds until then. It counts for a settled server.
+  rest_s=
+  # If above 0, the seconds until ask_failover can act. It counts for a server that is not settled.
+  due_in_s=0
+  # Whether protect_writes has nothing left to do.
+  is_protected=no
+}
 
 # Starts the placeholder: a dummy master for a server that has no real master yet. Without the placeholder, the server
 # would log three lines a second about failed connections. The placeholder can never serve data: it has a random
@@ -76,33 +136,22 @@ reload_certificate() {
   fi
 }
 
-# time_observation TEXT: sets `held` to the number of seconds since TEXT last changed. A caller can reset the timer by
-# clearing the variable `observation`.
+# time_observation TEXT: sets `observed_s` to the number of seconds since TEXT last changed. A caller can reset the timer
+# by clearing the variable `observation`.
 time_observation() {
   if [ "$observation" != "$1" ]; then
     observation=$1
     observation_since=$(now)
   fi
-  held=$(($(now) - observation_since))
+  observed_s=$(($(now) - observation_since))
 }
-
-# Asks the sentinels for the master. Sets `answers` to their replies, and `named` to the master's `IP PORT` (empty if
-# they name none). Also sets `epoch`, `agreeing` and `voters` from the output of best_answer.
-ask() {
-  answers=$(ask_sentinels)
-  # shellcheck disable=SC2046 # five words
-  set -- $(printf '%s\n' "$answers" | best_answer)
-  named=${1:+$1 $2} epoch=${3:-0} agreeing=${4:-0} voters=${5:-0}
-}
-
-majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 
 # Makes this server a replica of the master that a majority of the sentinels names and reaches (docs/design/partitions.md). The sentinels
 # must have named that master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel
 # nearly always attach the server sooner.
 attach() {
   time_observation "named $named"
-  [ "$held" -ge 3 ] && majority || return 0
+  [ "$observed_s" -ge 3 ] && majority || return 0
   # shellcheck disable=SC2086 # address and port
   [ "$(role_of $named)" = master ] && printf '%s\n' "$answers" | is_reached $named || return 0
   log "attaching to ${named% *}:${named#* }, which $agreeing of $voters sentinels name as the master of $HA_NAME"
@@ -139,14 +188,14 @@ END
 # running handlers repair the group much sooner.
 ask_failover() {
   time_observation "own"
-  due=$(((${REDIS_HA_DOWN_AFTER_MS:-5000} + 999) / 1000 - held))
-  [ "$due" -le 0 ] || return 0
+  due_in_s=$(((${REDIS_HA_DOWN_AFTER_MS:-5000} + 999) / 1000 - observed_s))
+  [ "$due_in_s" -le 0 ] || return 0
   retry=$((${REDIS_HA_DOWN_AFTER_MS:-5000} / 500 + 1))
-  due=$((failover_asked + retry - $(now)))
-  [ "$due" -le 0 ] || return 0
+  due_in_s=$((failover_asked_at + retry - $(now)))
+  [ "$due_in_s" -le 0 ] || return 0
   ask
-  [ "$named" = "$HA_POD_IP $HA_PORT" ] && majority || return 0
-  failover_asked=$(now) due=$retry
+  this_server_is_named && majority || return 0
+  failover_asked_at=$(now) due_in_s=$retry
   # Of the sentinels with the highest epoch, prefer one in another pod.
   sentinel=$(printf '%s\n' "$answers" | awk -v epoch="$epoch" -v own="$HA_LOCAL" '$1 == epoch { if ($5 != own) { print $5; found = 1; exit } else last = $5 } END { if (!found) print last }')
   if ! failover_is_safe "$sentinel"; then
@@ -166,45 +215,83 @@ ask_failover() {
   *) return 0 ;;
   esac
   reply=$(cli 2 "$sentinel" "$HA_SENTINEL_PORT" sentinel failover "$HA_NAME")
-  log "asked the sentinel $sentinel for a failover of $HA_NAME, as this restarted pod was still named its master after $held s: ${reply:-no answer}"
+  log "asked the sentinel $sentinel for a failover of $HA_NAME, as this restarted pod was still named its master after $observed_s s: ${reply:-no answer}"
 }
 
+# True if end_aof or apply_users must try again.
+has_unfinished_step() { [ "$aof_ends" = yes ] || [ "$pending" = yes ] || [ -n "${problem:-}" ]; }
+
 # Waits between two rounds of a server that has no master. A round starts about 40 programs. So after five rounds
-# without news, the guard asks the servers instead, over connections that stay open, and returns when a reply or a file
-# changes. `due` is the number of seconds until a step of the watcher is due, if it is above 0.
+# without news, the guard asks the servers instead.
 wait_for_news() {
-  [ "$named $observation" = "$news" ] || news="$named $observation" rounds=0
-  rounds=$((rounds + 1))
-  if [ $rounds -le 5 ] || [ "$aof_ends" = yes ] || [ "$pending" = yes ] || [ -n "${problem:-}" ] || [ ! -x "$HA_BIN/guard" ]; then
+  if [ "$named $observation" != "$news" ]; then
+    news="$named $observation"
+    quiet_rounds=0
+  fi
+  quiet_rounds=$((quiet_rounds + 1))
+  if [ $quiet_rounds -le 5 ] || has_unfinished_step || [ ! -x "$HA_BIN/guard" ]; then
     digest='' patience=1
     sleep 1
-    return 0
+  else
+    await_change
   fi
+}
+
+# Lets the guard ask the servers over connections that stay open. Returns when a reply or a file changes.
+await_change() {
   set -- "$HA_LOCAL $HA_PORT role" ${named:+"$named role"}
   for address in $HA_LOCAL $(sentinel_addresses); do set -- "$@" "$address $HA_SENTINEL_PORT info sentinel"; done
   [ -z "$HA_USERS" ] || set -- "$@" "$HA_USERS/users.acl"
   [ -z "$HA_TLS" ] || set -- "$@" "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_TLS/ca.crt"
   # The guard does not see a new address in DNS. So a round follows in any case, after a time that grows to a minute.
-  seconds=$patience before=$digest
+  seconds=$patience
   patience=$((patience < 8 ? patience * 8 : 60))
-  # A step that has failed several times is also repeated only once a minute.
-  [ "$due" -le 0 ] || [ "$due" -ge $seconds ] || [ $rounds -gt 12 ] || seconds=$due
-  digest=$(limited $((seconds + 10)) "$HA_BIN/guard" await $seconds "$before" "$HA_BIN/guard-task" "$@")
-  [ -n "$digest" ] && [ "$digest" = "${before:-$digest}" ] || rounds=0
+  if is_step_due_within "$seconds"; then seconds=$due_in_s; fi
+  former_digest=$digest
+  digest=$(limited $((seconds + 10)) "$HA_BIN/guard" await "$seconds" "$former_digest" "$HA_BIN/guard-task" "$@")
+  # Without a digest the guard has failed, and may have missed a change.
+  if [ -z "$digest" ] || has_digest_changed; then quiet_rounds=0; fi
 }
 
-# True if this round has left nothing to do, so that another one with the same replies and files would do nothing. A step
-# that needs another round sets `rest_s` to the seconds until then.
+# is_step_due_within SECONDS: true if the next round must follow sooner than that. A step that has failed for many rounds
+# no longer counts, so it is repeated only once a minute.
+is_step_due_within() { [ "$due_in_s" -gt 0 ] && [ "$due_in_s" -lt "$1" ] && [ "$quiet_rounds" -le 12 ]; }
+
+has_digest_changed() { [ -n "$former_digest" ] && [ "$digest" != "$former_digest" ]; }
+
+# True if this round has left nothing to do, so that another one with the same replies and files would do nothing.
 is_calm() {
   [ "$settled $restored $is_protected" = "yes yes yes" ] && [ -z "$rest_s" ] || return 1
-  [ "$aof_ends" != yes ] && [ "$pending" != yes ] && [ -z "${problem:-}" ] || return 1
+  if has_unfinished_step; then return 1; fi
   [ "${current_checksum:-}" = "${loaded_checksum:-}" ]
 }
 
+wait_for_next_round() {
+  if is_calm; then
+    quiet_rounds=0
+    rest
+    return 0
+  fi
+  rest_digest=
+  if [ "$pending" = yes ] && [ "$user_retries" -lt 100 ]; then
+    # The server does not answer yet, so apply_users could not set the users of applications. Try again soon, because
+    # applications may log in as soon as the server answers.
+    user_retries=$((user_retries + 1))
+    nap
+  elif [ "$settled" = yes ]; then
+    quiet_rounds=0
+    sleep "${rest_s:-$HA_ROUND_S}"
+  else
+    wait_for_news
+  fi
+}
+
+is_server_running() { kill -0 "$watched_pid" 2>/dev/null; }
+
+# watch_server PID: the main loop. It ends with the server, which has that process ID.
 watch_server() {
-  main=$1
-  placeholder='' said='' said_at=0 settled=no restored=no observation='' observation_since=0 failover_asked=0 rounds=0 early=0 news='' named=''
-  held_since='' target_offset='' highest=0 quick_rounds=15 rest_digest=''
+  watched_pid=$1
+  begin_watch
   rm -f "$HA_HOME/redis/stopping"
   [ "$master_ip $master_port" != "$HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT" ] || start_placeholder
   # server.sh waits for this file, for up to 1 s, before it starts the server.
@@ -212,30 +299,15 @@ watch_server() {
   if [ -z "$HA_CLI" ]; then
     log "the image has neither redis-cli nor valkey-cli: only redis-ha-handlers watches this server"
     # End only with the server, which would leave this process as a zombie.
-    while kill -0 "$main" 2>/dev/null; do sleep 10; done
+    while is_server_running; do sleep 10; done
   fi
-  while kill -0 "$main" 2>/dev/null; do
-    due=0 rest_s='' is_protected=no
+  while is_server_running; do
+    begin_round
     apply_users
+    end_aof
     act_on_role
     reload_certificate
-    if is_calm; then
-      rounds=0
-      rest
-      continue
-    fi
-    rest_digest=
-    if [ "$pending" = yes ] && [ $early -lt 100 ]; then
-      # The server does not answer yet, so apply_users could not set the users of applications. Try again soon, because
-      # applications may log in as soon as the server answers.
-      early=$((early + 1))
-      nap
-    elif [ $settled = yes ]; then
-      rounds=0
-      sleep "${rest_s:-$HA_ROUND_S}"
-    else
-      wait_for_news
-    fi
+    wait_for_next_round
   done
   stop_placeholder
 }
@@ -248,62 +320,81 @@ end_aof() {
   if [ "$reply" = OK ]; then aof_ends=no; else say "cannot switch the append-only file off: $reply"; fi
 }
 
+# Runs the function of the server's state.
 act_on_role() {
-  end_aof
-  # shellcheck disable=SC2046 # up to four words
+  # shellcheck disable=SC2046 # nothing, `master`, or `slave HOST PORT STATE`
   set -- $(role_of "$HA_LOCAL" "$HA_PORT")
-  [ $# -eq 0 ] || track_copy "${4:-}"
-  [ $# -eq 0 ] || track_rewrite "${4:-}"
-  case "${1:-} ${2:-} ${3:-} ${4:-}" in
-  '   ') ;; # not up yet, or too busy to answer
-  master*) settle "this server is the master of $HA_NAME" ;;
-  "slave $HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT "*)
-    # Reset the state: a server that already had a master follows the placeholder again after DEBUG RESTART.
-    settled=no restored=no
-    start_placeholder
-    ask
-    case $named in
-    '')
-      observation=
-      say "waiting: no sentinel names a master for $HA_NAME ($(printf '%s' "$answers" | grep -c .) answered); reads and writes are refused until there is a master"
-      ;;
-    "$HA_POD_IP $HA_PORT")
-      if has_resigned "$HA_LOCAL"; then
-        observation=
-        say "waiting: this master was cut off, and has stepped down; it takes writes again when most sentinels reach it"
-        return 0
-      fi
-      say "waiting: the sentinels name this restarted pod as the master of $HA_NAME; reads and writes are refused until a failover, or until redis-ha-handlers chooses a master"
-      ask_failover
-      ;;
-    *)
-      say "waiting: the sentinels name ${named% *}:${named#* } as the master of $HA_NAME; this server follows it if its role is master and most sentinels reach it"
-      attach
-      ;;
-    esac
-    ;;
-  *" connected") settle "this server follows $2:$3, the master of $HA_NAME" "$2" "$3" ;;
-  *" sync")
-    settled=no observation=
-    say "copying the data of $2:$3, the master of $HA_NAME"
-    ;;
-  *)
-    settled=no
-    ask
-    case $named in
-    '' | "$2 $3" | "$HA_POD_IP $HA_PORT")
-      observation=
-      say "waiting for the link to $2:$3, the master of $HA_NAME"
-      ;;
-    *)
-      say "no link to $2:$3, and the sentinels name ${named% *}:${named#* } as the master of $HA_NAME"
-      attach
-      ;;
-    esac
-    ;;
+  if [ $# -eq 0 ]; then
+    as_unresponsive_server
+    return 0
+  fi
+  track_copy "${4:-}"
+  track_rewrite "${4:-}"
+  case "$1 ${2:-} ${3:-} ${4:-}" in
+  master*) as_master ;;
+  "slave $HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT "*) as_replica_without_master ;;
+  *" connected") as_connected_replica "$2" "$3" ;;
+  *" sync") as_syncing_replica "$2" "$3" ;;
+  *) as_disconnected_replica "$2" "$3" ;;
   esac
-  [ "$settled" = yes ] || target_offset=
-  [ "$settled" = no ] || [ $# -eq 0 ] || protect_writes "$1"
+}
+
+# The server is not up yet, or too busy to answer. A settled server stays settled, and keeps its target.
+as_unresponsive_server() { [ "$settled" = yes ] || target_offset=; }
+
+# The server follows the placeholder. It has started without a master, or it is a master that has stepped down.
+as_replica_without_master() {
+  # Reset the state: a server that already had a master follows the placeholder again after DEBUG RESTART.
+  settled=no restored=no
+  start_placeholder
+  ask
+  if this_server_is_named && has_resigned "$HA_LOCAL"; then
+    observation=
+    say "waiting: this master was cut off, and has stepped down; it takes writes again when most sentinels reach it"
+    return 0
+  fi
+  target_offset=
+  if this_server_is_named; then
+    say "waiting: the sentinels name this restarted pod as the master of $HA_NAME; reads and writes are refused until a failover, or until redis-ha-handlers chooses a master"
+    ask_failover
+  elif another_server_is_named; then
+    say "waiting: the sentinels name ${named% *}:${named#* } as the master of $HA_NAME; this server follows it if its role is master and most sentinels reach it"
+    attach
+  else
+    observation=
+    say "waiting: no sentinel names a master for $HA_NAME ($(printf '%s' "$answers" | grep -c .) answered); reads and writes are refused until there is a master"
+  fi
+}
+
+# as_disconnected_replica HOST PORT: the server has no link to its master at HOST PORT. It connects again by itself, so
+# the watcher acts only if the sentinels name a third server.
+as_disconnected_replica() {
+  settled=no target_offset=
+  ask
+  if another_server_is_named && [ "$named" != "$1 $2" ]; then
+    say "no link to $1:$2, and the sentinels name ${named% *}:${named#* } as the master of $HA_NAME"
+    attach
+  else
+    observation=
+    say "waiting for the link to $1:$2, the master of $HA_NAME"
+  fi
+}
+
+# as_syncing_replica HOST PORT: the server is in a full sync with its master at HOST PORT.
+as_syncing_replica() {
+  settled=no target_offset='' observation=''
+  say "copying the data of $1:$2, the master of $HA_NAME"
+}
+
+# as_connected_replica HOST PORT: the server receives the writes of its master at HOST PORT.
+as_connected_replica() {
+  settle "this server follows $1:$2, the master of $HA_NAME" "$1" "$2"
+  protect_writes slave
+}
+
+as_master() {
+  settle "this server is the master of $HA_NAME"
+  protect_writes master
 }
 
 # protect_writes ROLE: does what must not wait for the handlers. Sets `is_protected` if nothing is left to do.
@@ -348,11 +439,14 @@ has_enough_min_replicas() {
 # finish_hold ROLE: ends a hold that has outlived the handlers. A replaced master follows its successor first.
 finish_hold() {
   rest_s=1
-  [ -n "$held_since" ] || held_since=$(now) observation=
+  if [ -z "$held_since" ]; then
+    held_since=$(now)
+    observation=
+  fi
   handlers_are_away || return 0
   if [ "$1" = master ]; then
     ask
-    if [ -n "$named" ] && [ "$named" != "$HA_POD_IP $HA_PORT" ]; then
+    if another_server_is_named; then
       say "writes stay held until this server follows ${named% *}:${named#* }, which the sentinels name as the master"
       attach
       return 0
@@ -371,7 +465,10 @@ raise_min_replicas() {
   min_replicas_may_rise || return 0
   [ "$2" -le "$highest" ] || highest=$2
   # The first replicas usually come within seconds.
-  [ "$highest" -gt 0 ] || [ "$quick_rounds" -eq 0 ] || rest_s=2 quick_rounds=$((quick_rounds - 1))
+  if [ "$highest" -eq 0 ] && [ "$quick_rounds" -gt 0 ]; then
+    rest_s=2
+    quick_rounds=$((quick_rounds - 1))
+  fi
   [ "$1" = master ] || return 0
   half=$(($(good_replicas 1 | wc -l) / 2))
   [ $half -gt "$2" ] || return 0

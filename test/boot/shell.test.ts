@@ -128,7 +128,7 @@ describe("the shell functions", () => {
     const answers = Object.entries(pingAges).map(([from, ms]) => `1 m 6379 2 ${from} 2 5000 10000 1 ${ms}`);
     const stubs = [
       'HA_LOCAL=own named="m 6379" answers=$1',
-      "time_observation() { held=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
+      "time_observation() { observed_s=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
       `sentinel_addresses() { printf '%s\\n' ${others}; }`,
     ];
     expect((await sh(`${stubs.join("; ")}; attach 2>&1`, [answers.join("\n")])).includes("attaching")).toBe(expected);
@@ -166,8 +166,8 @@ describe("the shell functions", () => {
     test("no failover is requested while Sentinel runs one, or after any server has become the master", async () => {
       const asked = async (inProgress: boolean, answer: string, role = "slave me 6378 connect"): Promise<boolean> => {
         const stubs = [
-          "HA_POD_IP=me HA_PORT=6379 HA_LOCAL=me HA_NAME=group failover_asked=0",
-          "time_observation() { held=99; }; majority() { :; }; failover_is_safe() { :; }; log() { :; }",
+          "HA_POD_IP=me HA_PORT=6379 HA_LOCAL=me HA_NAME=group failover_asked_at=0",
+          "time_observation() { observed_s=99; }; majority() { :; }; failover_is_safe() { :; }; log() { :; }",
           'ask() { named="me 6379" epoch=1 answers="1 me 6379 2 other"; }',
           `failover_is_on() { ${inProgress}; }; ask_sentinel() { echo '${answer}'; }; role_of() { echo '${role}'; }`,
           'cli() { case "$*" in *"sentinel failover"*) echo ASKED >&2 ;; esac; }',

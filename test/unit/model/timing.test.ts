@@ -258,7 +258,7 @@ describe("the boot scripts", () => {
     const { silentReplicaMs, voteMs, agreeMs } = FAILOVER;
     const failoverMs = silentReplicaMs + voteMs + agreeMs;
     expect(failoverMs).toBeLessThan(read("watch.sh", /REDIS_HA_DOWN_AFTER_MS:-(\d+)/));
-    expect(failoverMs).toBeLessThan(read("watch.sh", /"\$held" -ge (\d+) \] && majority/) * 1000);
+    expect(failoverMs).toBeLessThan(read("watch.sh", /"\$observed_s" -ge (\d+) \] && majority/) * 1000);
   });
 
   test("a sentinel starts before it counts as missing, even without a slot", () => {
