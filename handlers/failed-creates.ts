@@ -6,17 +6,18 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../kube/client.ts";
 import { pagesOf } from "../kube/pages.ts";
 import { PATH } from "../kube/paths.ts";
-import type { CoreEvent, ObjectRef, ReplicaSet, StatefulSet } from "../kube/types.ts";
+import type { CoreEvent, ObjectRef } from "../kube/types.ts";
 import { adviceForRefusal } from "../model/advice/by-words.ts";
-import { asAdvised } from "../model/advice/kubectl.ts";
+import { workloadNamed } from "../model/advice/kubectl.ts";
 import type { FailedCreate } from "../model/causes.ts";
 import type { GroupId } from "../model/facts.ts";
-import { ANNOTATION, LABEL, MAX_NAME_LENGTH } from "../model/names.ts";
+import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
-import { short } from "../model/short.ts";
 import { CAUSES } from "../model/timing.ts";
+import type { WorkloadFact, WorkloadName } from "../model/workloads.ts";
 import type { Logger } from "../report/log.ts";
 import type { Reporter } from "../report/report.ts";
+import { readWorkload } from "./lookups/workloads.ts";
 import { failedCreateMessage } from "./policies/stalls.ts";
 import { quoted } from "./watch/kubelet-words.ts";
 
@@ -130,42 +131,35 @@ export class FailedCreates {
 
   /** A StatefulSet has no condition that says whether it still fails, but it must lack a pod. */
   async #ofStatefulSet(one: Failing): Promise<Failing | undefined> {
-    const { namespace, ref } = one;
-    const path = PATH.statefulSets(namespace, ref.name);
-    const { metadata, spec, status } = await this.#options.kube.get<StatefulSet>(path, { signal: this.#stopping.signal });
-    const { annotations, labels } = spec?.template.metadata ?? {};
-    const cluster = annotations?.[ANNOTATION.cluster] ?? labels?.[LABEL.cluster];
-    const lacksPod = (status?.replicas ?? 0) < (spec?.replicas ?? 1);
-    if (cluster === undefined || metadata?.uid !== ref.uid || !lacksPod) return undefined;
-    const help = adviceForRefusal(one.message, asAdvised("statefulset", { metadata, spec })).text;
-    return { ...one, cluster: short(cluster, MAX_NAME_LENGTH), help };
+    const { group, uid, pods, replicas, annotations } = await this.#read(one, "StatefulSet");
+    if (group === undefined || uid !== one.ref.uid || pods >= replicas) return undefined;
+    const help = adviceForRefusal(one.message, { ...workloadNamed(one.namespace, one.ref), annotations }).text;
+    return { ...one, cluster: group, help };
   }
 
   /** Asks the ReplicaSet whether it belongs to a group and still fails. Its Event stays for an hour. */
   async #ofDeployment(uid: string, one: Failing): Promise<Failing | undefined> {
-    const { namespace, ref } = one;
-    const path = PATH.replicaSets(namespace, ref.name);
-    const { metadata, spec, status } = await this.#options.kube.get<ReplicaSet>(path, { signal: this.#stopping.signal });
-    const { annotations, labels } = spec?.template?.metadata ?? {};
-    const cluster = annotations?.[ANNOTATION.cluster] ?? labels?.[LABEL.cluster];
-    if (cluster === undefined) {
+    const { group, replicaFailure, deployment, annotations } = await this.#read(one, "ReplicaSet");
+    if (group === undefined) {
       if (this.#others.size >= MAX.others) this.#others.clear();
       this.#others.add(uid);
       return undefined;
     }
-    const failure = status?.conditions?.find(({ type, status }) => type === "ReplicaFailure" && status === "True");
-    const owner = metadata?.ownerReferences?.find(({ kind }) => kind === "Deployment");
-    if (failure === undefined || owner === undefined) return undefined;
-    const [name, id] = [short(owner.name, MAX_NAME_LENGTH), short(owner.uid, MAX_NAME_LENGTH)];
+    if (replicaFailure === undefined || deployment === undefined) return undefined;
+    const ref = { ...one.ref, kind: "Deployment", ...deployment };
     return {
       ...one,
-      cluster: short(cluster, MAX_NAME_LENGTH),
-      ref: { ...ref, kind: "Deployment", name, uid: id },
-      workload: `Deployment ${name}`,
+      cluster: group,
+      ref,
+      workload: `Deployment ${deployment.name}`,
       // A ReplicaSet has the annotations of its Deployment.
-      help: adviceForRefusal(one.message, { ...asAdvised("deployment", { metadata, spec }), name }).text,
-      since: Date.parse(failure.lastTransitionTime ?? "") || one.since,
+      help: adviceForRefusal(one.message, { ...workloadNamed(one.namespace, ref), annotations }).text,
+      since: replicaFailure.since ?? one.since,
       last: Date.now(),
     };
+  }
+
+  #read({ namespace, ref }: Failing, kind: WorkloadName["kind"]): Promise<WorkloadFact> {
+    return readWorkload(this.#options.kube, namespace, { kind, name: ref.name }, { signal: this.#stopping.signal });
   }
 }

@@ -20,17 +20,16 @@ import type { Reporter } from "../report/report.ts";
 import { FailedCreates } from "./failed-creates.ts";
 import { groupSource, podReader } from "./group/group-source.ts";
 import { Group, type GroupView } from "./group/loop.ts";
-import { Placement } from "./group/placement.ts";
-import { watchGrowth } from "./growth.ts";
 import { NamespaceBudgets } from "./limits/namespace-budgets.ts";
 import { Schedule } from "./limits/schedule.ts";
+import { DeletedGroups } from "./lookups/deleted-groups.ts";
+import { Placement } from "./lookups/placement.ts";
 import { untilNoCompetingPods } from "./other-handlers.ts";
 import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { OldAliases } from "./owned/old-aliases.ts";
 import { Pools } from "./pool/pools.ts";
 import { type EndpointsView, usedOfSlice } from "./service/endpoints-view.ts";
 import { groupSummary } from "./status/group-summary.ts";
-import { DeletedGroups } from "./watch/deleted-groups.ts";
 import { indexes } from "./watch/indexes.ts";
 import { NodeFacts } from "./watch/nodes.ts";
 import { groupOf } from "./watch/pod-spec.ts";
@@ -61,14 +60,8 @@ export interface HandlersOptions {
   readonly watchSecrets?: boolean;
   /** annotations that users may not set; on a running pod they are ignored */
   readonly forbidden?: ReadonlySet<string>;
-  /** look for workloads whose new pods the API server refuses (failed-creates.ts) */
-  readonly checkFailedCreates?: boolean;
-  /** whether crowded pods are evicted; absent: the places of the pods are not judged at all */
-  readonly rebalance?: boolean | undefined;
-  /** scale Deployments that wait for more pods (growth.ts) */
-  readonly growDeployments?: boolean;
-  /** find out who has scaled a group down, and who replicates from it (policies/other-controllers.ts) */
-  readonly checkOtherControllers?: boolean;
+  /** whether crowded pods are evicted; otherwise they are only reported */
+  readonly rebalance?: boolean;
   readonly onReady?: () => void;
 }
 
@@ -215,7 +208,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   };
   const secrets = options.watchSecrets === true ? watchObjects(ofSecrets) : undefined;
   const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => namespaceBudgets.secrets.isComplete(namespace));
-  const placement = options.rebalance === undefined ? undefined : new Placement(options);
+  const placement = new Placement(options);
   const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log, placement, forbidden: options.forbidden };
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
@@ -265,7 +258,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         source,
         failedCreate,
         pools,
-        checkOtherControllers: options.checkOtherControllers,
         ...shared,
         handlersNamespace: options.namespace,
         handlersFor,
@@ -305,12 +297,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const scope = inNamespace === undefined ? {} : { namespace: inNamespace };
   const uninjected = watchUninjected({ kube, reporter, metrics, log, workloads, leading, ...scope });
   const isRunning = ({ namespace, cluster }: GroupId): boolean => entries.has(`${namespace}/${cluster}`);
-  if (options.checkFailedCreates === true)
-    failedCreates = new FailedCreates({ kube, log, reporter, leading, isRunning, ...scope });
-  const growth =
-    options.growDeployments === true
-      ? watchGrowth({ kube, reporter, log, leading, workloads, pods: () => pods.items().values() })
-      : undefined;
+  failedCreates = new FailedCreates({ kube, log, reporter, leading, isRunning, ...scope });
   const isComplete = ({ metadata }: Service): boolean =>
     memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]);
   const abandoned = watchAbandoned({
@@ -367,7 +354,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       clearInterval(housekeeping);
       for (const { group } of entries.values()) group.stop();
       for (const watch of Object.values(watched)) watch?.stop();
-      await Promise.all([uninjected.stop(), abandoned.stop(), growth?.stop(), failedCreates?.stop()]);
+      await Promise.all([uninjected.stop(), abandoned.stop(), failedCreates?.stop()]);
       await electing.stop();
     },
   };

@@ -12,12 +12,14 @@ import type { Comparison, Workload } from "./comparison.ts";
 import type { CopyLoad, ServerMemory, Tuning } from "./copies.ts";
 import type { GuardReport } from "./guard.ts";
 import type { JoinedClaims } from "./joined-claims.ts";
+import type { Unread } from "./lookup.ts";
 import type { NodeLoss, Nodes } from "./nodes.ts";
 import type { OtherControllerFacts } from "./other-controllers.ts";
 import type { Restoration } from "./restore.ts";
 import type { GroupSettings } from "./settings.ts";
 import type { MoveRecord, PlacementFacts } from "./survival.ts";
 import type { UserRecord } from "./user-record.ts";
+import type { DeploymentFacts } from "./workloads.ts";
 
 export interface GroupId {
   readonly namespace: string;
@@ -51,8 +53,9 @@ export interface PodFact extends ServerMemory {
   readonly createdAt: number;
   /** the UID of its StatefulSet or ReplicaSet */
   readonly owner?: string | undefined;
-  /** its Deployment or StatefulSet, and the image of its server; only for advice */
+  /** its Deployment or StatefulSet */
   readonly workload?: Workload | undefined;
+  /** the image of its server; only for advice */
   readonly image?: string | undefined;
   /** hash of the pod template; "" when unknown */
   readonly revision: string;
@@ -350,6 +353,14 @@ export interface LeftOutService {
   readonly why: string;
 }
 
+/** A user's Service that selects a replica to which clients write. */
+export interface WayToReplica {
+  readonly name: string;
+  readonly isHeadless: boolean;
+  /** it is not meant for replicas, and has no other pods that would lose their clients */
+  readonly mayFollow: boolean;
+}
+
 export interface ClaimFact {
   readonly name: string;
   readonly createdAt: number;
@@ -365,7 +376,7 @@ export interface ClaimFact {
  */
 export type PauseState = "possible" | "abandoned" | "ended";
 
-export interface GroupFacts extends OtherControllerFacts {
+export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
   readonly group: GroupId;
   /** when these facts were read, by the monotonic clock `steadyNow`; use it to compute durations */
   readonly at: number;
@@ -382,10 +393,10 @@ export interface GroupFacts extends OtherControllerFacts {
   /** plain Redis servers; read only in the rounds that need them (handlers/group/outsiders.ts) */
   readonly outsiders: readonly OutsiderFact[];
   /**
-   * If true, `outsiders` may be incomplete: they were not read in this round, the API server did not answer, or an
-   * outsider is still starting.
+   * "unread": `outsiders` may be incomplete, because they were not read in this round, the API server did not answer, or an
+   * outsider is still starting. Absent: there are no others.
    */
-  readonly outsidersUnread?: boolean;
+  readonly furtherOutsiders?: Unread | undefined;
   /** the UID of the master's pod, if its Deployment has left the group and the pod is not being deleted yet */
   readonly leaving?: string | undefined;
   /** absent: no server of the group and plain Redis copy from each other, or this process does not lead */
@@ -395,7 +406,7 @@ export interface GroupFacts extends OtherControllerFacts {
   /** absent: the users are not known, or this process does not lead */
   readonly userRecord?: UserRecord | undefined;
   /** in an adoption: the Services of the plain Redis that cannot follow the master; absent: nobody looks for them */
-  readonly leftOutServices?: readonly LeftOutService[] | "unread" | undefined;
+  readonly leftOutServices?: readonly LeftOutService[] | Unread | undefined;
   /** the group's servers ask for a password */
   readonly hasPassword?: boolean;
   /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
@@ -403,7 +414,7 @@ export interface GroupFacts extends OtherControllerFacts {
   /** the claims of the pods, of the recorded masters and of their StatefulSets; read only after a total outage */
   readonly claims?: readonly ClaimFact[] | undefined;
   /** absent: the pods do not get their claims from one pool */
-  readonly pool?: PoolFact | "unread" | undefined;
+  readonly pool?: PoolFact | Unread | undefined;
   /** the workload's own pod selector; used to point the Service back at the outsiders */
   readonly outsiderSelector: Readonly<Record<string, string>> | undefined;
   /** undefined if the Service does not exist or is not known yet */
@@ -411,7 +422,9 @@ export interface GroupFacts extends OtherControllerFacts {
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];
   /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */
-  readonly podEvents?: ReadonlyMap<string, Obstacle | "reading">;
+  readonly podEvents?: ReadonlyMap<string, Obstacle | Unread> | undefined;
+  /** absent: no client goes on writing to a replica */
+  readonly waysToReplica?: readonly WayToReplica[] | Unread | undefined;
   readonly failedCreate?: FailedCreate | undefined;
   /** absent: the places of the pods are not judged */
   readonly placement?: PlacementFacts | undefined;

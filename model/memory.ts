@@ -5,6 +5,7 @@ import type { CausesMemory } from "./causes.ts";
 import type { CopiesMemory } from "./copies.ts";
 import type { Address } from "./facts.ts";
 import type { SpreadMemory, Survival } from "./survival.ts";
+import type { PlannedWrites } from "./workloads.ts";
 
 export interface Memory extends CausesMemory, CopiesMemory {
   /** the answer of the last round; absent without a confirmed master */
@@ -103,6 +104,8 @@ export interface Memory extends CausesMemory, CopiesMemory {
   readonly unrecordedSince?: number | undefined;
   /** what a restore has waited for in the last round, and since when */
   readonly restoreWait?: { readonly what: string; readonly since: number } | undefined;
+  readonly plannedGrowth?: PlannedWrites | undefined;
+  readonly plannedRenewals?: PlannedWrites | undefined;
 }
 
 /** The memory of a handlers process that sees this group for the first time. */

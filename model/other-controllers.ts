@@ -1,19 +1,6 @@
 /** The facts about other programs that act on a group: those that scale it, and those that replicate from it. */
-
-export interface WorkloadName {
-  readonly kind: "Deployment" | "StatefulSet";
-  readonly name: string;
-}
-
-/** How many pods a workload of the group runs. */
-export interface WorkloadScale extends WorkloadName {
-  /** `spec.replicas` */
-  readonly replicas: number;
-  /** the annotation `replicas`; absent: it has none, or redis-ha itself is about to add the pods */
-  readonly annotated?: number | undefined;
-  /** the field manager of `spec.replicas`. Absent after `kubectl scale`, whose entry the webhook removes (webhook/scale.ts) */
-  readonly scaledBy?: string | undefined;
-}
+import type { Unread } from "./lookup.ts";
+import type { WorkloadScale } from "./workloads.ts";
 
 /** The last master's claim exists, but its workload has too few pods to start one on it. */
 export interface UnstartedVolume {
@@ -26,7 +13,7 @@ export interface UnstartedVolume {
 export interface ScaleFacts {
   readonly workloads: readonly WorkloadScale[];
   /** "unread": the last master's volume has no pod, and it is not known yet whether one will come */
-  readonly unstarted?: UnstartedVolume | "unread" | undefined;
+  readonly unstarted?: UnstartedVolume | Unread | undefined;
 }
 
 /** A server outside the group that replicates from one of its pods. */

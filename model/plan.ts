@@ -11,6 +11,7 @@ import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
 import type { Restoration } from "./restore.ts";
 import type { MoveRecord } from "./survival.ts";
+import type { GrowAction, RenewDeadlineAction } from "./workloads.ts";
 
 /** Moves the selector of the master Service to one pod and records that pod, in one conditional patch. */
 export interface RouteAction {
@@ -419,6 +420,8 @@ export type Action =
   | EvictAction
   | RecordMovesAction
   | RecordClaimsAction
+  | GrowAction
+  | RenewDeadlineAction
   | OrderAction
   | MarkRestorationAction
   | UnmonitorAction

@@ -11,7 +11,7 @@ export interface NamedWorkload {
   readonly spec?: {
     readonly serviceName?: string;
     readonly ordinals?: { readonly start?: number };
-    readonly template: { readonly spec?: { readonly hostname?: string; readonly subdomain?: string } };
+    readonly template?: { readonly spec?: { readonly hostname?: string; readonly subdomain?: string } };
   };
 }
 
@@ -28,14 +28,26 @@ export const UNKNOWN_NAMES: PlainNames = { wasAlone: false };
 export const hostnameIn = (name: string, { hostname, service }: PlainNames): string | undefined =>
   name === service ? hostname : undefined;
 
-export function plainNamesOf({ kind, metadata, spec }: NamedWorkload, isCopy: boolean): PlainNames {
-  const podsForAdoption = Number(/"pods":(\d+)/.exec(metadata?.annotations?.[ADOPTED] ?? "")?.[1]);
-  const { hostname, subdomain } = spec?.template.spec ?? {};
-  if (kind !== "StatefulSet") return { wasAlone: podsForAdoption === 1, hostname, service: subdomain };
-  return {
-    // A StatefulSet gets one more pod for the copy.
-    wasAlone: podsForAdoption <= (isCopy ? 2 : 1),
-    hostname: `${metadata?.name}-${spec?.ordinals?.start ?? 0}`,
-    service: spec?.serviceName,
-  };
+/** What a workload says about the names of its first pod. */
+export interface WorkloadNames extends Omit<PlainNames, "wasAlone"> {
+  readonly isStatefulSet: boolean;
+  /** how many pods the workload was given for its adoption; NaN: it was not adopted */
+  readonly podsForAdoption: number;
 }
+
+export function workloadNamesOf({ kind, metadata, spec }: NamedWorkload): WorkloadNames {
+  const podsForAdoption = Number(/"pods":(\d+)/.exec(metadata?.annotations?.[ADOPTED] ?? "")?.[1]);
+  const { hostname, subdomain } = spec?.template?.spec ?? {};
+  if (kind !== "StatefulSet") return { isStatefulSet: false, podsForAdoption, hostname, service: subdomain };
+  const firstPod = `${metadata?.name}-${spec?.ordinals?.start ?? 0}`;
+  return { isStatefulSet: true, podsForAdoption, hostname: firstPod, service: spec?.serviceName };
+}
+
+export function asPlainNames({ isStatefulSet, podsForAdoption, hostname, service }: WorkloadNames, isCopy: boolean): PlainNames {
+  // A StatefulSet gets one more pod for the copy.
+  const wasAlone = isStatefulSet ? podsForAdoption <= (isCopy ? 2 : 1) : podsForAdoption === 1;
+  return { wasAlone, hostname, service };
+}
+
+export const plainNamesOf = (workload: NamedWorkload, isCopy: boolean): PlainNames =>
+  asPlainNames(workloadNamesOf(workload), isCopy);

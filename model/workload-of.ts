@@ -9,3 +9,7 @@ export function workloadOfPod(pod: Pod | undefined): Workload | undefined {
   const isDeployment = owner?.kind === "ReplicaSet" && hash !== undefined && owner.name.endsWith(`-${hash}`);
   return isDeployment ? { kind: "deployment", name: owner.name.slice(0, -hash.length - 1) } : undefined;
 }
+
+/** The name of the pod's Deployment, if it has one. */
+export const deploymentOf = ({ workload }: { readonly workload?: Workload | undefined }): string | undefined =>
+  workload?.kind === "deployment" ? workload.name : undefined;

@@ -25,8 +25,5 @@ export function handlersOptions(flags: HandlersFlags, ofProcess: HandlersProcess
     watchSecrets,
     rebalance,
     forbidden: forbid,
-    checkFailedCreates: true,
-    growDeployments: true,
-    checkOtherControllers: true,
   };
 }

@@ -9,6 +9,7 @@ import { copy } from "./copy.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyUsers } from "./copy-users.ts";
 import { cut } from "./cut.ts";
+import { grow, renewDeadline } from "./deployments.ts";
 import { disconnectWriters } from "./disconnect-writers.ts";
 import { dismissWorkers } from "./dismiss-workers.ts";
 import { evict, recordMoves } from "./evict.ts";
@@ -91,6 +92,8 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   order: { run: order, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-restoration": { run: markRestoration, phase: "background", changesRoles: false, retry: "next-round" },
   evict: { run: evict, phase: "background", changesRoles: false, retry: "next-round" },
+  grow: { run: grow, phase: "background", changesRoles: false, retry: "next-round" },
+  "renew-deadline": { run: renewDeadline, phase: "background", changesRoles: false, retry: "next-round" },
   "record-moves": { run: recordMoves, phase: "background", changesRoles: false, retry: "next-round" },
   "record-claims": { run: recordClaims, phase: "background", changesRoles: false, retry: "next-round" },
   "record-tuning": { run: recordTuning, phase: "background", changesRoles: false, retry: "next-round" },

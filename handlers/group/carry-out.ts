@@ -84,11 +84,12 @@ export class CarryOut {
    * already in flight, or if the namespace has reached its write limit. A later round plans a skipped action again.
    */
   #later(context: ActContext, action: Action): void {
-    const key = "pod" in action && action.pod !== undefined ? `${action.kind} ${action.pod.uid}` : action.kind;
+    const key = `${action.kind} ${subjectOf(action)}`;
     if (this.#inFlight.has(key)) return;
     // Removing a user's request bypasses the write limit. Otherwise the next round would carry out the request again.
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
-    const isLimited = !removesRequest && action.kind !== "order";
+    // The policies of a Deployment limit their writes themselves, and would not plan a skipped one again soon.
+    const isLimited = !removesRequest && action.kind !== "order" && !("deployment" in action);
     if (isLimited && !this.#admitWrite()) return;
     this.#inFlight.add(key);
     const write = async (): Promise<void> => {
@@ -151,6 +152,12 @@ export class CarryOut {
       background,
     };
   }
+}
+
+/** Actions of one kind can run at the same time for different subjects. */
+function subjectOf(action: Action): string {
+  if ("deployment" in action) return action.deployment.name;
+  return "pod" in action ? (action.pod?.uid ?? "") : "";
 }
 
 /**

@@ -202,8 +202,6 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
         });
     },
     outsiders: (signal) => workloads.outsiders(own(), service(master()), signal),
-    deploymentOf: ({ uid }) =>
-      workloads.of(own().filter(({ metadata }) => metadata?.uid === uid)).find(({ kind }) => kind === "Deployment")?.name,
     claims: (names, signal) => claimsLike(kube, namespace, names, signal),
     involved: (): ObjectRef[] => {
       const found = service(master());

@@ -14,23 +14,21 @@ import { mergeTimelines, type Timeline } from "../../model/timeline.ts";
 import { ARCHIVING, FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
 import { pauseState } from "../act/pause.ts";
 import { Schedule } from "../limits/schedule.ts";
+import { groupLookups } from "../lookups/index.ts";
+import { lookUpStillServing } from "../lookups/still-serving.ts";
 import { GroupLinks } from "../observe/group-links.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { decide } from "../policies/decide.ts";
+import { leavingMaster } from "../policies/workloads/leaving.ts";
 import { SecretUsersReader } from "../secrets/secret-users.ts";
 import { CarryOut } from "./carry-out.ts";
 import { Comparisons } from "./comparisons.ts";
-import { ForeignReplicas } from "./foreign-replicas.ts";
 import { GroupNotifier } from "./notifier.ts";
 import { GroupObjects } from "./objects.ts";
-import { Outsiders } from "./outsiders.ts";
-import { PodEvents } from "./pod-events.ts";
-import { ProgressDeadline } from "./progress-deadline.ts";
+import { type FoundOutside, Outsiders } from "./outsiders.ts";
 import { Rounds } from "./rounds.ts";
 import type { GroupOptions, GroupView } from "./source.ts";
-import { StillServing } from "./still-serving.ts";
 import { UserKeeper } from "./user-keeper.ts";
-import { WorkloadScales } from "./workload-scales.ts";
 
 export type { GroupOptions, GroupSource, GroupView } from "./source.ts";
 
@@ -55,14 +53,11 @@ export class Group {
   readonly #notifier: GroupNotifier;
   readonly #objects: GroupObjects;
   readonly #outsiders: Outsiders;
-  readonly #stillServing: StillServing;
+  readonly #lookUpStillServing: ReturnType<typeof lookUpStillServing>;
   readonly #comparisons: Comparisons;
   readonly #secretUsers: SecretUsersReader;
   readonly #userKeeper: UserKeeper;
-  readonly #progressDeadline: ProgressDeadline;
-  readonly #podEvents: PodEvents;
-  readonly #scales: WorkloadScales;
-  readonly #foreignReplicas: ForeignReplicas;
+  readonly #withLookups: ReturnType<typeof groupLookups>;
   readonly #carryOut: CarryOut;
   readonly #rounds: Rounds;
   #timelines: readonly Timeline[] = [];
@@ -71,6 +66,8 @@ export class Group {
   #hasBegun = false;
   /** the last round decided nothing, because the TLS process was late or was being replaced */
   #waitsForTls = false;
+  /** the plain Redis that still had the clients in the last round in which redis-ha could not manage the group */
+  #plainPod: string | undefined;
   #memory: Memory;
   #facts: GroupFacts | undefined;
   /** the last plan, without its actions: they refer to the round's facts, and would keep those in memory */
@@ -95,17 +92,14 @@ export class Group {
     this.#notifier = new GroupNotifier(options);
     this.#objects = new GroupObjects(options, this.#notifier);
     this.#outsiders = new Outsiders(options, this.#links, this.#notifier);
-    this.#stillServing = new StillServing(options);
+    this.#lookUpStillServing = lookUpStillServing(options);
     this.#comparisons = new Comparisons(options, this.#links, this.#notifier);
     this.#secretUsers = new SecretUsersReader(options, () => this.wake());
     this.#userKeeper = new UserKeeper(options, this.#notifier, () => this.wake());
-    this.#progressDeadline = new ProgressDeadline(options);
-    this.#podEvents = new PodEvents(options);
-    this.#scales = new WorkloadScales(options);
-    this.#foreignReplicas = new ForeignReplicas(
-      options,
-      async (uid) => (await this.#links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
-    );
+    this.#withLookups = groupLookups({
+      ...options,
+      listReplicas: async (uid) => (await this.#links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
+    });
     this.#carryOut = new CarryOut({
       options,
       links: this.#links,
@@ -150,7 +144,7 @@ export class Group {
       plan: this.#plan,
       facts: this.#facts,
       halted: this.#objects.halted ?? this.#objects.tls.halted,
-      plainPod: this.#stillServing.pod,
+      plainPod: this.#plainPod,
       standing: this.#notifier.standing,
       waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
@@ -211,7 +205,7 @@ export class Group {
     if (!(await this.#prepare(pods, settings)) || this.#rounds.isStopped) {
       // A halted group must not keep its connections to pods that are gone.
       this.#links.closeUnused(pods);
-      if (!this.#rounds.isStopped) this.#stillServing.look(pods);
+      if (!this.#rounds.isStopped) this.#plainPod = this.#lookUpStillServing(pods);
       return this.#endWithoutFacts();
     }
     const { passwords, users } = this.#objects;
@@ -230,7 +224,10 @@ export class Group {
     // Decide nothing while the TLS process is unavailable, because healthy servers would appear to be down (docs/design/tls.md).
     this.#waitsForTls = this.#objects.tls.isInterrupted;
     if (this.#waitsForTls) return this.#endWithoutFacts();
-    const outsiders = await this.#outsiders.read(pods, this.#memory.lostAt === undefined ? undefined : this.#facts, members);
+    // This fact comes from the last round's lookup, because it decides whether this round searches for outsiders.
+    const leaving = source.leading() ? leavingMaster(pods, this.#facts?.mastersDeployment) : undefined;
+    const sinceLoss = this.#memory.lostAt === undefined ? undefined : this.#facts;
+    const outsiders = await this.#outsiders.read(pods, sinceLoss, members, leaving);
     if (outsiders === undefined || this.#rounds.isStopped) return this.#endWithoutFacts();
     let facts = this.#gather(members, settings, outsiders, masterService);
     if (facts.leading && facts.outsiders.length > 0) facts = { ...facts, comparison: await this.#comparisons.read(facts) };
@@ -242,7 +239,6 @@ export class Group {
     this.#plan = { ...plan, actions: [] };
     this.#memory = plan.memory;
     this.#notifier.reportRound(plan.notices);
-    this.#progressDeadline.keep(facts, plan.memory);
     const { endpointsLate } = plan.memory;
     if (endpointsLate !== undefined && facts.at - endpointsLate.since >= ROUTING.askMs) source.askEndpoints();
     const acting = performance.now();
@@ -296,7 +292,7 @@ export class Group {
   #gather(
     members: readonly MemberFact[],
     settings: GroupSettings,
-    outsiders: Pick<GroupFacts, "outsiders" | "outsiderSelector" | "outsidersUnread">,
+    outsiders: FoundOutside,
     masterService: ServiceFact | undefined,
   ): GroupFacts {
     const { source, group } = this.#options;
@@ -322,22 +318,10 @@ export class Group {
       ]),
       hint: this.#hints.hint(at),
       epochHeard: this.#hints.epochHeard,
-      placement: this.#options.placement?.of(group.namespace, this.#memory.spread),
       pool: this.#options.pools?.fact(),
-      failedCreate: this.#options.failedCreate?.(),
     };
-    const ofOthers = this.#options.checkOtherControllers === true && {
-      scale: this.#scales.of(facts),
-      foreignReplicas: this.#foreignReplicas.of(facts),
-    };
-    const leftOutServices = this.#objects.leftOutServices(facts);
-    return {
-      ...facts,
-      leftOutServices,
-      userRecord: this.#userKeeper.of(facts),
-      ...ofOthers,
-      ...this.#podEvents.of(facts, this.#memory),
-    };
+    const ofObjects = { leftOutServices: this.#objects.leftOutServices(facts), userRecord: this.#userKeeper.of(facts) };
+    return { ...this.#withLookups(facts, this.#memory), ...ofObjects };
   }
 
   #record(timeline: Timeline): void {

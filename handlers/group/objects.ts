@@ -25,7 +25,7 @@ import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-
 import type { GroupNotifier } from "./notifier.ts";
 import { refuseRequests } from "./refused-requests.ts";
 import type { GroupOptions } from "./source.ts";
-import { WritesAtReplicas } from "./writes-at-replicas.ts";
+import { reportWritesAtReplicas } from "./writes-at-replicas.ts";
 
 /** The name servers of a pod do not change while it runs. */
 const RESOLVERS: readonly string[] = getServers();
@@ -48,7 +48,6 @@ export class GroupObjects {
   readonly tls: GroupTls;
   readonly #services: GroupServices;
   readonly #furtherServices: FurtherServices;
-  readonly #writesAtReplicas: WritesAtReplicas;
   readonly #budgets: Reconciler;
   readonly #exposure: Reconciler;
   readonly #networkPolicy: Reconciler;
@@ -69,7 +68,6 @@ export class GroupObjects {
     this.tls = new GroupTls(options, notifier);
     this.#services = new GroupServices(options, notifier);
     this.#furtherServices = new FurtherServices(options, notifier);
-    this.#writesAtReplicas = new WritesAtReplicas(options, notifier);
     this.#budgets = new Reconciler(options, notifier);
     this.#exposure = new Reconciler(options, notifier);
     this.#traffic = new Reconciler(options, notifier);
@@ -108,7 +106,7 @@ export class GroupObjects {
     const { source } = this.#options;
     this.#secret.onEmpty();
     this.#system.onEmpty();
-    this.#writesAtReplicas.look(undefined);
+    reportWritesAtReplicas(this.#options, this.#notifier, undefined);
     if (!source.leading()) return;
     this.#budgets.keep(budgetChanges(source.budgets(), source.settings(), this.#masterService));
     this.#keepTraffic([], source.settings(), []);
@@ -147,7 +145,7 @@ export class GroupObjects {
     const denied =
       before?.members.some(({ redis, sentinel }) => redis?.state === "denied" || sentinel?.state === "denied") === true;
     this.tls.look(pods, denied);
-    this.#writesAtReplicas.look(before);
+    reportWritesAtReplicas(this.#options, this.#notifier, before);
     try {
       if (!(await this.#secret.ensure(pods, settings, denied)) || !(await this.#system.ensure(pods, denied))) {
         const { halted } = this;

@@ -13,23 +13,21 @@ import { plainPodIsCurrent } from "../policies/newest-claim.ts";
 import { haveAllRestarted } from "../policies/replaced-claims.ts";
 import { mayHaveStartedOver } from "../policies/start-over.ts";
 import type { OutsiderPods } from "../watch/workloads.ts";
-import { Leaving, type LeavingOptions } from "./leaving.ts";
 import type { GroupNotifier } from "./notifier.ts";
+import type { GroupOptions } from "./source.ts";
 
-type Found = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "outsidersUnread" | "claims" | "leaving">;
+export type FoundOutside = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "furtherOutsiders" | "claims" | "leaving">;
 
 export class Outsiders {
-  readonly #options: LeavingOptions;
-  readonly #leaving: Leaving;
+  readonly #options: Pick<GroupOptions, "source">;
   readonly #links: GroupLinks;
   readonly #notifier: GroupNotifier;
   readonly #stopped = new AbortController();
   /** the last problem, so that it is logged once */
   #lastProblem: string | undefined;
 
-  constructor(options: LeavingOptions, links: GroupLinks, notifier: GroupNotifier) {
+  constructor(options: Pick<GroupOptions, "source">, links: GroupLinks, notifier: GroupNotifier) {
     this.#options = options;
-    this.#leaving = new Leaving(options);
     this.#links = links;
     this.#notifier = notifier;
   }
@@ -49,12 +47,12 @@ export class Outsiders {
     pods: readonly PodFact[],
     before: GroupFacts | undefined,
     members: readonly MemberFact[],
-  ): Promise<Found | undefined> {
+    leaving: GroupFacts["leaving"],
+  ): Promise<FoundOutside | undefined> {
     const { source } = this.#options;
     const record = source.masterService(source.masterServiceName())?.record;
     const redis = pods.filter(({ hasRedis, ended }) => hasRedis && !ended);
     const allTerminating = redis.length > 0 && redis.every(({ terminating }) => terminating);
-    const leaving = this.#leaving.of(pods);
     const mayRelease = allTerminating || leaving !== undefined;
     const matters = record === undefined || isClaim(record) || mayRelease || wouldStartEmpty(record, before);
     try {
@@ -67,7 +65,7 @@ export class Outsiders {
         leaving,
         outsiders,
         outsiderSelector: found.selector,
-        outsidersUnread: !matters || found.isOneStarting === true,
+        furtherOutsiders: !matters || found.isOneStarting === true ? "unread" : undefined,
       };
     } catch (error) {
       if (this.#stopped.signal.aborted) return undefined;
@@ -77,12 +75,12 @@ export class Outsiders {
       this.#lastProblem = why;
       // If the group has no master record yet, end the round. An outsider may have the data, so redis-ha must not
       // promote an empty pod.
-      return record === undefined ? undefined : { outsiders: [], outsiderSelector: undefined, outsidersUnread: true };
+      return record === undefined ? undefined : { outsiders: [], outsiderSelector: undefined, furtherOutsiders: "unread" };
     }
   }
 
   /** Claims can have data outside of the group too. Without an answer the group waits for its volumes as usual. */
-  #claims(pods: readonly PodFact[]): Promise<Found["claims"]> {
+  #claims(pods: readonly PodFact[]): Promise<FoundOutside["claims"]> {
     const { source } = this.#options;
     const { record, history = [], joined } = source.masterService(source.masterServiceName()) ?? {};
     const names = [...[record, ...history, ...pods].flatMap((one) => one?.volume ?? []), ...(joined?.keys() ?? [])];

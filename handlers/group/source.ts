@@ -50,8 +50,6 @@ export interface GroupSource {
   learnService(service: Service): void;
   /** pods of the same workloads that run without redis-ha, and the labels by which the workloads select their pods */
   outsiders(signal: AbortSignal): Promise<OutsiderPods>;
-  /** the name of the pod's Deployment; undefined: it has none, or that is not known yet */
-  deploymentOf?(pod: PodFact): string | undefined;
   /** the PersistentVolumeClaims with these names, and those of the same templates */
   claims(names: readonly string[], signal: AbortSignal): Promise<ClaimFact[]>;
   settings(): GroupSettings;
@@ -93,8 +91,6 @@ export interface GroupOptions {
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
   readonly pools?: Pools;
-  /** whether to find out who has scaled the group down, and who replicates from it */
-  readonly checkOtherControllers?: boolean | undefined;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
   /** absent: the places of the pods are not judged */

@@ -10,21 +10,23 @@ import { isConflict, isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
-import type { Deployment, ObjectRef, Pod, Service } from "../../kube/types.ts";
+import type { ObjectRef, Pod, Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { Address, MasterRecord } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, PREFIX } from "../../model/names.ts";
+import { LABEL, PREFIX } from "../../model/names.ts";
 import { originalOf as originalClaim } from "../../model/pool.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import type { WorkloadFact, WorkloadName } from "../../model/workloads.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalServiceOf } from "../act/give-back.ts";
 import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
+import { findWorkload } from "../lookups/workloads.ts";
 import { readPool, recordReturn } from "../pool/claims.ts";
 import { type AddressOwner, listedOwner } from "../redis/address-owner.ts";
 import { passwordsOn } from "../secrets/kept-passwords.ts";
@@ -59,18 +61,14 @@ const MAX_OUTSIDERS = 50;
 /** Parses a Service's master record. The result is cached, because each check may read thousands of Services. */
 const recordOf = readOnce(masterRecord);
 
-/** A StatefulSet has the same selector and template as a Deployment. */
-type Workload = Pick<Deployment, "kind" | "metadata" | "spec"> & {
-  readonly spec?: { readonly ordinals?: { readonly start?: number } };
-};
 type Labels = Readonly<Record<string, string>>;
 
 /** What is known about the last master of a group without pods. */
 interface Former {
   readonly record: MasterRecord;
-  readonly owner: { readonly kind: string; readonly name: string };
+  readonly owner: WorkloadName;
   /** undefined: it was deleted */
-  readonly workload: Workload | undefined;
+  readonly workload: WorkloadFact | undefined;
   readonly isSuccessor: (pod: Pod) => boolean;
 }
 
@@ -101,24 +99,29 @@ export function deploymentOf(pod: string): string | undefined {
   return (pod.length === MAX_POD_NAME_LENGTH ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
 }
 
-function workloadOf(pod: string): { kind: string; name: string; path: typeof PATH.deployments } | undefined {
+function workloadOf(pod: string): WorkloadName | undefined {
   const [deployment, set] = [deploymentOf(pod), placeInStatefulSet(pod)?.set];
-  if (deployment !== undefined) return { kind: "Deployment", name: deployment, path: PATH.deployments };
-  return set === undefined ? undefined : { kind: "StatefulSet", name: set, path: PATH.statefulSets };
+  if (deployment !== undefined) return { kind: "Deployment", name: deployment };
+  return set === undefined ? undefined : { kind: "StatefulSet", name: set };
 }
 
-/** Returns the selector to restore; undefined: leave the Service unchanged. Pure. */
-export function selectorBack(service: Service, { kind, metadata, spec }: Workload): Labels | undefined {
-  const keys = [metadata, spec?.template?.metadata].flatMap((one) => [
-    ...Object.keys(one?.annotations ?? {}),
-    ...Object.keys(one?.labels ?? {}),
-  ]);
+/** The labels of the pods that a Service of redis-ha may lead to. */
+function selectorOf({ kind, name, firstOrdinal, selector }: WorkloadFact): Labels {
+  if (selector === "too-long") return {};
+  // A Service that redis-ha made must lead to one master, even if the plain StatefulSet is scaled up later.
+  const firstPod = kind === "StatefulSet" && { [POD_NAME_LABEL]: `${name}-${firstOrdinal}` };
+  return { ...selector.matchLabels, ...firstPod };
+}
+
+/**
+ * Returns the selector to restore; undefined: leave the Service unchanged. Pure.
+ * @param workload undefined: it was deleted
+ */
+export function selectorBack(service: Service, workload: WorkloadFact | undefined): Labels | undefined {
   // Keep the selector and the master record while the Deployment has labels or annotations of redis-ha. The group may
   // come back and need them: the Deployment may be scaled to 0, or may be waiting for the webhook.
-  if (keys.some((key) => key.startsWith(PREFIX))) return undefined;
-  // A Service that redis-ha made must lead to one master, even if the plain StatefulSet is scaled up later.
-  const firstPod = kind === "StatefulSet" && { [POD_NAME_LABEL]: `${metadata?.name}-${spec?.ordinals?.start ?? 0}` };
-  const selector = originalServiceOf(service).selector ?? { ...spec?.selector.matchLabels, ...firstPod };
+  if (workload?.mentionsRedisHa === true) return undefined;
+  const selector = originalServiceOf(service).selector ?? (workload === undefined ? {} : selectorOf(workload));
   // Never restore an empty selector: Kubernetes would stop managing the Service's endpoints.
   return Object.keys(selector).length === 0 ? undefined : selector;
 }
@@ -188,12 +191,8 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const record = recordOf(service);
     const owner = record && workloadOf(record.pod);
     if (record === undefined || owner === undefined) return;
-    const workload = await kube.get<Workload>(owner.path(namespace, owner.name)).catch((error: unknown) => {
-      if (!isNotFound(error)) throw error;
-      return undefined;
-    });
-    const template = workload?.spec?.template?.metadata;
-    if ((template?.annotations?.[ANNOTATION.cluster] ?? template?.labels?.[LABEL.cluster]) === labels[LABEL.cluster]) return;
+    const workload = await findWorkload(kube, namespace, owner);
+    if (workload?.group === labels[LABEL.cluster]) return;
     // A deleted workload may come back and need its record. Only a pod that came after its last master can have replaced it.
     const isSuccessor = ({ metadata }: Pod): boolean =>
       workload !== undefined || new Date(metadata?.creationTimestamp ?? 0).getTime() > Date.parse(record.since);
@@ -216,7 +215,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
       message: `the pods of Service ${name} have left the group ${labels[LABEL.cluster]}. It leads to the master of their group ${next.cluster} from now on`,
       namespace,
       cluster: next.cluster,
-      involved: [refOf("v1", "Service", service)],
+      involved: [refOf("v1", "Service", service.metadata)],
     });
     return true;
   }
@@ -224,7 +223,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   /** Reports why a Service goes on leading nowhere. */
   function withhold(service: Service, reason: Reason, message: string): void {
     const { namespace = "", labels: { [LABEL.cluster]: cluster = "" } = {} } = service.metadata ?? {};
-    options.reporter.report({ reason, message, namespace, cluster, involved: [refOf("v1", "Service", service)] });
+    options.reporter.report({ reason, message, namespace, cluster, involved: [refOf("v1", "Service", service.metadata)] });
     abandonedSince.delete(uidOf(service));
   }
 
@@ -243,7 +242,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   async function giveBack(service: Service, former: Former): Promise<void> {
     const { namespace = "", name = "", labels = {} } = service.metadata ?? {};
     const { record, owner, workload } = former;
-    const selector = selectorBack(service, workload ?? {});
+    const selector = selectorBack(service, workload);
     if (selector === undefined) return;
     const outsiders = await findOutsiders(namespace, selector, former);
     if (outsiders.length === 0) return;
@@ -271,7 +270,10 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
         `Service ${name} now selects ${selectorText({ matchLabels: selector })} and leads to ${pods}. Unless it was copied first, data that only the last master ${record.pod} had in memory is lost.`,
       namespace,
       ...(labels[LABEL.cluster] === undefined ? {} : { cluster: labels[LABEL.cluster] }),
-      involved: [refOf("v1", "Service", service), ...(workload ? [refOf("apps/v1", owner.kind, workload)] : [])],
+      involved: [
+        refOf("v1", "Service", service.metadata),
+        ...(workload ? [refOf("apps/v1", owner.kind, { namespace, name: workload.name, uid: workload.uid })] : []),
+      ],
     });
   }
 
@@ -324,8 +326,12 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
 
 const uidOf = ({ metadata }: Service): string => metadata?.uid ?? "";
 
-function refOf(apiVersion: string, kind: string, { metadata }: Service | Workload): ObjectRef {
-  const { namespace, name = "", uid } = metadata ?? {};
+function refOf(
+  apiVersion: string,
+  kind: string,
+  metadata: Partial<Record<"namespace" | "name" | "uid", string | undefined>> = {},
+): ObjectRef {
+  const { namespace, name = "", uid } = metadata;
   return {
     apiVersion,
     kind,

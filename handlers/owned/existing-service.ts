@@ -13,9 +13,9 @@ import { hostnameIn } from "../../model/pod-hostname.ts";
 import type { GroupSettings } from "../../model/settings.ts";
 import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { readPlainNames } from "../lookups/plain-names.ts";
 import { consents, isHeadless, listsPort, selectsWorkload } from "./master-service.ts";
 import { isOfSameWorkload, servesThrough } from "./other-pods.ts";
-import { readPlainNames } from "./plain-names.ts";
 import { takeOver } from "./take-over.ts";
 
 /** How long the result of a search is used, while the group still has no master Service. */

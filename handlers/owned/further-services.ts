@@ -18,10 +18,10 @@ import { messageOf } from "../act/context.ts";
 import { giveFollowerBack } from "../act/give-back.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { readPlainNames } from "../lookups/plain-names.ts";
 import { adopter } from "../policies/copy-pair.ts";
 import { isForReading, keepsAllPods, selectsOthers } from "./existing-service.ts";
 import { isHeadless, leadsToPort, listsPort, selectsWorkload } from "./master-service.ts";
-import { readPlainNames } from "./plain-names.ts";
 import { type TakeOverResult, takeOver } from "./take-over.ts";
 
 /** Only so soon after the first master. A Service that appears later was made for the group as it is. */

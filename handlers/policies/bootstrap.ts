@@ -45,7 +45,7 @@ export const bootstrap: Policy = (context): Step => {
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(hasUnloadedFiles);
   if (unread !== undefined) return waiting(REASON.WaitingForPods, unloadedFilesMessage(unread.member.pod.name));
-  if (!dataSomewhere && facts.outsidersUnread === true) return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
+  if (!dataSomewhere && facts.furtherOutsiders === "unread") return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Choose again if the claimed pod is empty and another pod has started with data.
   const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);

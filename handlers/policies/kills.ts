@@ -48,7 +48,7 @@ const isOlder = (pod: PodFact, kill: Kill): boolean => pod.createdAt <= kill.at;
 export const mayBeProbe = (kill: Kill): boolean => kill.exitCode !== undefined && kill.reason !== "OOMKilled";
 
 const awaitsEvent = ({ kill, uid }: PodFact, { podEvents }: GroupFacts): boolean =>
-  kill !== undefined && mayBeProbe(kill) && podEvents?.get(uid) === "reading";
+  kill !== undefined && mayBeProbe(kill) && podEvents?.get(uid) === "unread";
 
 /** The kubelet's Events when it restarts a container for a reason of its own (pkg/kubelet/kuberuntime), and what helps. */
 const RESTARTS: readonly (readonly [RegExp, string])[] = [

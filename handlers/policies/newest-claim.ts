@@ -2,13 +2,14 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupFacts, PoolFact } from "../../model/facts.ts";
+import { ifRead } from "../../model/lookup.ts";
 import type { RedisMember } from "../../model/members.ts";
 import { isSibling } from "../../model/pool.ts";
 import { passedOverForRepair } from "./damaged-files.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { isRepaired } from "./rank-for-recovery.ts";
 
-export const knownPool = ({ pool }: GroupFacts): PoolFact | undefined => (pool === "unread" ? undefined : pool);
+export const knownPool = ({ pool }: GroupFacts): PoolFact | undefined => ifRead(pool);
 
 /** The existing claim with the newest data. The pool may not have seen the last change of master yet. */
 export function newestClaim(facts: GroupFacts): string | undefined {

@@ -46,6 +46,8 @@ import { strayWriters } from "./stray-writers.ts";
 import { unfinished } from "./unfinished.ts";
 import { unreachedMaster } from "./unreached-master.ts";
 import { withoutCopy } from "./without-copy.ts";
+import { growth } from "./workloads/growth.ts";
+import { progressDeadline } from "./workloads/progress-deadline.ts";
 
 interface Entry {
   readonly policy: Policy;
@@ -237,6 +239,12 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
+  { policy: growth, does: "scales an adopted Deployment to its other pods when its roll-out has ended", everyRound: true },
+  {
+    policy: progressDeadline,
+    does: "renews the progress deadline of a Deployment whose pod works on its data",
+    everyRound: true,
+  },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },
   { policy: longWork, does: "measures how far each save, copy, load and rewrite is", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },

@@ -5,10 +5,11 @@ import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/causes.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import type { UnstartedVolume, WorkloadScale } from "../../model/other-controllers.ts";
+import type { UnstartedVolume } from "../../model/other-controllers.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
+import type { WorkloadScale } from "../../model/workloads.ts";
 import { NOTHING, type Policy } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 

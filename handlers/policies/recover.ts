@@ -239,7 +239,7 @@ function waitForIntactFiles({ facts, memory }: Context, best: RedisMember, up: r
 
 function recoverWith(context: Context, best: RedisMember, record: MasterRecord): Step {
   const { facts } = context;
-  if (best.redis.keys === 0 && facts.outsidersUnread === true && mayBeOutside(redisMembers(facts), record))
+  if (best.redis.keys === 0 && facts.furtherOutsiders === "unread" && mayBeOutside(redisMembers(facts), record))
     return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Sentinels that cannot log in would replace the new master. But the data of a terminating pod cannot wait.
   if (facts.loginsPending === true && !best.member.pod.terminating)

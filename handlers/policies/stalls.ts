@@ -109,7 +109,7 @@ function ofPods(
   const member = standing.find(isReported) ?? standing.find(obstacleOf) ?? standing[0];
   if (member === undefined || (!isReported(member) && isExplained(context, member))) return undefined;
   const { pod } = member;
-  if (!isReported(member) && facts.podEvents?.get(pod.uid) === "reading") return undefined;
+  if (!isReported(member) && facts.podEvents?.get(pod.uid) === "unread") return undefined;
   const { kind, words, help } = causeOf(facts, member, progress.get(pod.uid));
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
   const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";

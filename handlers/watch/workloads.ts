@@ -9,13 +9,14 @@ import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selectorText } from "../../kube/selector.ts";
-import type { Container, Deployment, ObjectRef, Pod, ReplicaSet, Service } from "../../kube/types.ts";
+import type { Container, ObjectRef, Pod, Service } from "../../kube/types.ts";
 import { TABLE } from "../../model/annotation-table.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { isJobPod } from "../../model/job-pods.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { ANNOTATION, LABEL, MAX_NAME_LENGTH, REDIS_PORT } from "../../model/names.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { readWorkload } from "../lookups/workloads.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { serviceFact } from "../service/service-fact.ts";
 import { hasNoSandbox } from "./address-state.ts";
@@ -27,7 +28,7 @@ type Labels = Readonly<Record<string, string>>;
  * Limits for the cache of workloads, whose entries never expire. A tenant can create any number of workloads, with
  * owner names and selectors of up to a megabyte.
  */
-const MAX = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: MAX_NAME_LENGTH, selector: 8192 } as const;
+const MAX = { workloads: 5000, bytes: 8 * 1024 * 1024, uid: 64, name: MAX_NAME_LENGTH } as const;
 
 /** Longer labels of an outsider are not kept, because no memory budget counts them. */
 const MAX_LABELS_LENGTH = 2048;
@@ -203,24 +204,13 @@ export class WorkloadRefs {
   }
 
   async #lookUp(namespace: string, name: string): Promise<Owner | undefined> {
-    // Extract the owner reference in `then`, so that the ReplicaSet is not kept in memory during the next request. A
-    // ReplicaSet can be a megabyte large, and many lookups can run at once.
-    const ref = await this.#kube
-      .get<ReplicaSet>(PATH.replicaSets(namespace, name))
-      .then((one) => deploymentRefOf(one, namespace));
-    if (ref === undefined) return undefined;
-    const deployment = await this.#kube.get<Deployment>(PATH.deployments(namespace, ref.name));
-    const selector = deployment.spec?.selector ?? {};
-    if (JSON.stringify(selector).length > MAX.selector) return { ref, isTooLong: true };
+    const { deployment } = await readWorkload(this.#kube, namespace, { kind: "ReplicaSet", name });
+    if (deployment === undefined) return undefined;
+    const ref = { apiVersion: "apps/v1", kind: "Deployment", namespace, ...deployment };
+    const { selector } = await readWorkload(this.#kube, namespace, { kind: "Deployment", name: deployment.name });
+    if (selector === "too-long") return { ref, isTooLong: true };
     return { ref, selector: selector.matchLabels, text: selectorText(selector) };
   }
-}
-
-/** The Deployment that controls a ReplicaSet. undefined: there is none, or its name or UID is too long to be real. */
-function deploymentRefOf({ metadata }: ReplicaSet, namespace: string): ObjectRef | undefined {
-  const owner = metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
-  if (owner === undefined || owner.uid.length > MAX.uid || owner.name.length > MAX.name) return undefined;
-  return { apiVersion: "apps/v1", kind: "Deployment", namespace, name: owner.name, uid: owner.uid };
 }
 
 export const podRef = ({ metadata: { namespace, name = "", uid } = {} }: Pod): ObjectRef => ({

@@ -224,7 +224,7 @@ const anything: fc.Arbitrary<GroupFacts> = fc.subarray(NAMES, { minLength: 1 }).
       .map((given) => ({ ...DEFAULTS, ...given })),
     members: fc.tuple(...names.map(memberOf)),
     outsiders: fc.oneof({ weight: 2, arbitrary: fc.constant([]) }, { weight: 1, arbitrary: fc.tuple(outsider) }),
-    outsidersUnread: rarely,
+    furtherOutsiders: rarely.map((isUnread) => (isUnread ? ("unread" as const) : undefined)),
     outsiderSelector: fc.constant(undefined),
     proxiesFreeInMs: fc.constantFrom(0, 0, 700),
     masterService: fc.option(service, { nil: undefined, freq: 9 }),

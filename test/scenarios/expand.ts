@@ -118,7 +118,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     loginsPending: situation.loginsPending ?? false,
     hasPassword: situation.hasPassword ?? false,
     leftOutServices: situation.leftOutServices,
-    outsidersUnread: situation.outsideUnread ?? false,
+    furtherOutsiders: situation.outsideUnread === true ? "unread" : undefined,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,
     masterService,
     endpoints: endpointsOf(situation.service, pods),

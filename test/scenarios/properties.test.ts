@@ -191,7 +191,7 @@ describe("no facts lead to a plan that", () => {
 
   test("bootstraps with an empty server while an outsider may be unknown", () => {
     always((plan, given) => {
-      if (given.outsidersUnread !== true) return;
+      if (given.furtherOutsiders !== "unread") return;
       for (const action of plan.actions)
         if (action.kind === "promote" && action.cause === "bootstrap") expect(up(action.candidates[0])?.keys).toBeGreaterThan(0);
     }, claimBesideUnread);

@@ -79,6 +79,10 @@ export function render(action: Action): string {
       return `evict ${action.pod.name}`;
     case "record-claims":
       return `record claims ${[...action.joined.keys()].join(" ")}`;
+    case "grow":
+      return `grow ${action.deployment.name} ${action.replicas}`;
+    case "renew-deadline":
+      return `renew-deadline ${action.deployment.name}`;
     case "record-moves":
       return "record-moves";
     case "give-slot":

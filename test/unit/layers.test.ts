@@ -81,3 +81,10 @@ test("handlers read the machine's clock only to compare it with times of objects
     "handlers/watch/workloads.ts",
   ]);
 });
+
+test("one file of the handlers reads workloads, and one writes them", () => {
+  const namesWorkload = (file: string): boolean =>
+    /PATH\.(deployments|statefulSets|replicaSets)\b/.test(readFileSync(join(ROOT, file), "utf8"));
+  const files = FILES.filter((file) => file.startsWith("handlers/") && namesWorkload(file));
+  expect(files.sort()).toEqual(["handlers/act/deployments.ts", "handlers/lookups/workloads.ts"]);
+});

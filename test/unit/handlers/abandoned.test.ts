@@ -1,5 +1,6 @@
 import { queryObjects } from "node:v8";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { workloadFact } from "../../../handlers/lookups/workloads.ts";
 import { deploymentOf, isOutsider, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, Pod, Service } from "../../../kube/types.ts";
@@ -64,14 +65,16 @@ test.each([55, 57, 58, 63])("a Deployment name of %i characters is not mistaken 
 });
 
 describe("selectorBack", () => {
+  const read = (object: Deployment) => workloadFact({ kind: "Deployment", name: "legacy" }, object);
+
   test("a Service that was taken over gets its former selector", () => {
-    expect(selectorBack(service(), deployment())).toEqual({ app: "legacy" });
+    expect(selectorBack(service(), read(deployment()))).toEqual({ app: "legacy" });
   });
 
   test("a Service that redis-ha made gets the selector of the Deployment", () => {
     const own = service();
     delete own.metadata?.annotations?.["redis-ha.io/original-selector"];
-    expect(selectorBack(own, deployment())).toEqual({ app: "legacy", tier: "b" });
+    expect(selectorBack(own, read(deployment()))).toEqual({ app: "legacy", tier: "b" });
   });
 
   test.each([
@@ -80,11 +83,11 @@ describe("selectorBack", () => {
     ["its template's annotation", deployment({}, { annotations: { "redis-ha.io/cluster": "cache" } })],
     ["its template's label", deployment({}, { labels: { "redis-ha.io/cluster": "cache" } })],
   ])("the Service is left alone while the workload asks for redis-ha by %s", (_, asking) => {
-    expect(selectorBack(service(), asking)).toBeUndefined();
+    expect(selectorBack(service(), read(asking))).toBeUndefined();
   });
 
   test("the Service is left alone if it had no selector before", () => {
-    expect(selectorBack(service({ "redis-ha.io/original-selector": "{}" }), deployment())).toBeUndefined();
+    expect(selectorBack(service({ "redis-ha.io/original-selector": "{}" }), read(deployment()))).toBeUndefined();
   });
 });
 

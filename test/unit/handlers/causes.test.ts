@@ -5,7 +5,7 @@ import { causes } from "../../../cli/doctor/group-checks.ts";
 import { printedGroup } from "../../../cli/status/read.ts";
 import { renderGroup, renderList } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
-import { causeIn } from "../../../handlers/group/pod-events.ts";
+import { causeIn } from "../../../handlers/lookups/pod-events.ts";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
@@ -181,7 +181,7 @@ describe("a kill", () => {
       { reason, message, at: START },
       { reason: "Killing", message: "Stopping container redis", at: START + 1 },
     ];
-    const podEvents = new Map([[pod.uid, causeIn(events, pod, true) ?? ("reading" as const)]]);
+    const podEvents = new Map([[pod.uid, causeIn(events, pod, true) ?? ("unread" as const)]]);
     const [warning] = warningsOf({ status, more: { podEvents } }).flat();
     expect(warning).toContain(`container redis was restarted by Kubernetes: ${message.slice(0, -1)}`);
     expect(warning).toMatch(help);
@@ -199,7 +199,7 @@ describe("a kill", () => {
     const unhealthy = { reason: "Unhealthy", message: "Liveness probe failed: NOAUTH", at: START };
     const killing = { reason: "Killing", message: "Container redis failed liveness probe, will be restarted", at: START };
     expect(causeIn([unhealthy], pod, true)).toBeUndefined();
-    const rounds = (["reading", causeIn([unhealthy, killing], pod, true) ?? "reading"] as const).map((event) => ({
+    const rounds = (["unread", causeIn([unhealthy, killing], pod, true) ?? "unread"] as const).map((event) => ({
       status,
       more: { podEvents: new Map([[pod.uid, event]]) },
     }));

@@ -36,7 +36,8 @@ async function startGroup() {
     masterServiceName: () => "cache-master",
     timelines: () => [],
   };
-  const common = { kube: {}, reporter: { report: vi.fn() }, metrics: createMetrics(), log: silentLog(), source };
+  const get = vi.fn((_path: string) => new Promise(() => undefined));
+  const common = { kube: { get }, reporter: { report: vi.fn() }, metrics: createMetrics(), log: silentLog(), source };
   const group = new Group({ ...common, group: { namespace: "shop", cluster: "cache" } } as unknown as GroupOptions);
   onTestFinished(() => {
     group.stop();
@@ -49,7 +50,7 @@ async function startGroup() {
     source.pods = () => [a, { ...c, ip: "127.0.0.9" }, { ...b, name: "d", uid: "d" }];
     group.wake();
   };
-  return { group, source, ensure, outsiders, answers, replacePods };
+  return { group, source, get, ensure, outsiders, answers, replacePods };
 }
 
 const ONLY_OPEN_LINKS = ["a up", "c undefined", "d undefined"];
@@ -74,4 +75,20 @@ test("a stopped group keeps no answers", async () => {
   const { group, answers } = await startGroup();
   group.stop();
   expect(answers()).toEqual(["a undefined", "b undefined", "c undefined"]);
+});
+
+test("a group that redis-ha cannot manage reads no Deployment, so its growth waits until the halt is over", async () => {
+  const { group, source, ensure, get } = await startGroup();
+  const [first] = source.pods();
+  const pod = { ...first, started: true, workload: { kind: "deployment", name: "cache" } } as PodFact;
+  ensure.mockResolvedValue(false);
+  Object.assign(source, { pods: () => [pod], leading: () => true, service: () => undefined });
+  const haltedRounds = ensure.mock.calls.length + 2;
+  await vi.waitUntil(() => {
+    group.wake();
+    return ensure.mock.calls.length > haltedRounds;
+  });
+  expect(get).not.toHaveBeenCalled();
+  ensure.mockResolvedValue(true);
+  await expect.poll(() => get.mock.calls.map(([path]) => path)).toContain("/apis/apps/v1/namespaces/shop/deployments/cache");
 });

@@ -1,9 +1,9 @@
 /** From a server's INFO to the progress of its work, to `Stalled`, and to a Deployment's deadline. */
 import { expect, test } from "vitest";
-import { renewedConditions } from "../../../handlers/group/progress-deadline.ts";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { awaitsWork, runningWork } from "../../../handlers/policies/long-work.ts";
+import { renewedConditions } from "../../../handlers/policies/workloads/progress-deadline.ts";
 import type { RedisFact } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -102,7 +102,7 @@ test.for([
   { status: "False", reason: "ProgressDeadlineExceeded", afterS: 500, renews: false },
 ])("the deadline with $reason after $afterS s is renewed: $renews", ({ status, reason, afterS, renews }) => {
   const progressing = { type: "Progressing", status, reason, lastUpdateTime: "1970-01-01T00:00:00Z" };
-  const deployment = { spec: { progressDeadlineSeconds: 600 }, status: { conditions: [{ type: "Available" }, progressing] } };
+  const deployment = { progressDeadlineSeconds: 600, conditions: [{ type: "Available" }, progressing] };
   const renewed = [{ type: "Available" }, { ...progressing, lastUpdateTime: "1970-01-01T00:02:30.000Z" }];
   expect(renewedConditions(deployment, afterS * 1000)).toEqual(renews ? renewed : undefined);
 });

@@ -1,5 +1,6 @@
 /** The rules by which the names of a plain Redis go on leading to the master. */
 import { describe, expect, test } from "vitest";
+import { workloadFact } from "../../../handlers/lookups/workloads.ts";
 import { selectorBack } from "../../../handlers/owned/abandoned-services.ts";
 import { followerPatch } from "../../../handlers/owned/followers.ts";
 import { isForWriting } from "../../../handlers/owned/further-services.ts";
@@ -50,7 +51,10 @@ test.for([
 });
 
 test("a Service of redis-ha leads to only one pod of a plain StatefulSet", () => {
-  expect(selectorBack(MASTER, statefulSet())).toEqual({ app: "cache", [POD_NAME_LABEL]: "cache-5" });
+  expect(selectorBack(MASTER, workloadFact({ kind: "StatefulSet", name: "cache" }, statefulSet()))).toEqual({
+    app: "cache",
+    [POD_NAME_LABEL]: "cache-5",
+  });
 });
 
 describe("a Service that follows the master", () => {

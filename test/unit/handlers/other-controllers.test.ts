@@ -1,8 +1,8 @@
 /** Jobs with the group's annotations, autoscalers, and replicas of other workloads. The API server is a stand-in. */
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { ForeignReplicas } from "../../../handlers/group/foreign-replicas.ts";
-import { WorkloadScales } from "../../../handlers/group/workload-scales.ts";
+import { lookUpForeignReplicas } from "../../../handlers/lookups/foreign-replicas.ts";
+import { lookUpScale } from "../../../handlers/lookups/workload-scales.ts";
 import { budgetFacts } from "../../../handlers/owned/budget-facts.ts";
 import { budgetSpec, planBudget } from "../../../handlers/owned/disruption-budget.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
@@ -83,7 +83,7 @@ describe("a pod that runs to its end", () => {
 });
 
 /** @param objects by the end of their path */
-function optionsWith(objects: Readonly<Record<string, object>>): ConstructorParameters<typeof WorkloadScales>[0] {
+function optionsWith(objects: Readonly<Record<string, object>>): Parameters<typeof lookUpForeignReplicas>[0] {
   const get = async (path: string): Promise<object> => {
     const found = objects[path.split("/").slice(-2).join("/")];
     if (found === undefined) throw errorFromAnswer("stand-in", 404, "", undefined);
@@ -91,10 +91,11 @@ function optionsWith(objects: Readonly<Record<string, object>>): ConstructorPara
   };
   return {
     kube: { get, list: get },
+    listReplicas: async () => undefined,
     group: { namespace: "shop", cluster: "cache" },
     log: { debug: ({ err }: { err: unknown }) => expect.unreachable(String(err)) },
     source: { involved: () => [{ kind: "StatefulSet", name: "cache" }] },
-  } as unknown as ConstructorParameters<typeof WorkloadScales>[0];
+  } as unknown as Parameters<typeof lookUpForeignReplicas>[0];
 }
 
 const said = ({ notices }: Plan, reason: string): string | undefined => notices.find((one) => one.reason === reason)?.message;
@@ -118,14 +119,14 @@ describe("a StatefulSet that was scaled to 0 and then to 1", () => {
 
   /** Returns a function that plays one round. The read that it starts is known in the next one. */
   function group(objects: Record<string, object>): (round: Situation) => Promise<Plan> {
-    const scales = new WorkloadScales(optionsWith(objects));
+    const scales = lookUpScale(optionsWith(objects));
     let memory = freshMemory(START - 600_000);
     return async (round) => {
       const plain = expand(change(ONE_POD, round));
       const { masterService: service } = plain;
       const masterService = service?.record && { ...service, record: { ...service.record, pod: "cache-1" } };
       const facts = { ...plain, masterService };
-      const plan = decide({ ...facts, scale: scales.of(facts) }, memory);
+      const plan = decide({ ...facts, scale: scales(facts) }, memory);
       memory = plan.memory;
       await setImmediate();
       return plan;
@@ -197,21 +198,24 @@ describe("a replica outside the group", () => {
     ["no pod of the namespace", [], /^a server at 10.0.9.9 replicates/],
     ["the group's own workload", [{ metadata: ownedBy("StatefulSet") }], /^$/],
   ])("is named when it stays: %s", async ([, items, words]) => {
-    const reader = new ForeignReplicas(optionsWith({ "shop/pods": { items } }));
+    const reader = lookUpForeignReplicas(optionsWith({ "shop/pods": { items } }));
     for (const at of ["0s", "9s", "10s"]) {
-      expect(reader.of(factsAt(at))).toEqual([]);
+      expect(reader(factsAt(at))).toEqual([]);
       await setImmediate();
     }
     const facts = factsAt("11s");
-    const plan = decide({ ...facts, foreignReplicas: reader.of(facts) }, freshMemory(START));
+    const plan = decide({ ...facts, foreignReplicas: reader(facts) }, freshMemory(START));
     expect(said(plan, "ForeignReplica") ?? "").toMatch(words);
   });
 
   test.for(["reports-0.reports", factsAt("0s").members[0]?.pod.ip])("is named although it announces %s", async (announced) => {
     const options = optionsWith({ "shop/pods": { items: [{ metadata: ownedBy("ReplicaSet", "reports-5d9f") }] } });
-    const reader = new ForeignReplicas(options, async () => "id=7 addr=10.0.9.9:41000 laddr=10.0.0.1:6379 flags=S\n");
-    for (const at of ["0s", "10s"]) reader.of(factsAt(at, announced));
+    const reader = lookUpForeignReplicas({
+      ...options,
+      listReplicas: async () => "id=7 addr=10.0.9.9:41000 laddr=10.0.0.1:6379 flags=S\n",
+    });
+    for (const at of ["0s", "10s"]) reader(factsAt(at, announced));
     await setImmediate();
-    expect(reader.of(factsAt("11s", announced))).toEqual([{ who: "Deployment reports", source: "a" }]);
+    expect(reader(factsAt("11s", announced))).toEqual([{ who: "Deployment reports", source: "a" }]);
   });
 });

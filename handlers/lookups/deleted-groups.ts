@@ -4,11 +4,11 @@
  */
 
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
-import { PATH } from "../../kube/paths.ts";
-import type { Deployment, Pod, ReplicaSet } from "../../kube/types.ts";
-import { ANNOTATION, LABEL, MAX_NAME_LENGTH } from "../../model/names.ts";
+import type { Pod } from "../../kube/types.ts";
+import { MAX_NAME_LENGTH } from "../../model/names.ts";
+import type { WorkloadFact, WorkloadName } from "../../model/workloads.ts";
 import type { WorkloadsWant } from "../../model/writes.ts";
+import { findWorkload } from "./workloads.ts";
 
 /**
  * A group without pods is forgotten after this time.
@@ -20,17 +20,9 @@ const FORGET_MS = { deleted: 5000, empty: 600_000 } as const;
 /** How often to check whether the Deployments of a group without pods still exist. */
 const ASK_MS = 15_000;
 
-interface Owner {
-  readonly kind: "ReplicaSet" | "StatefulSet";
-  readonly name: string;
-}
-
-/** A StatefulSet and a ReplicaSet have the same fields as a Deployment. */
-type Workload = Pick<Deployment, "metadata" | "spec">;
-
 interface Known {
   /** the controllers of the group's last pods; undefined: not known, or a pod had none of these kinds */
-  owners: readonly Owner[] | undefined;
+  owners: readonly WorkloadName[] | undefined;
   /** when the group was first seen without pods, in ms since 1970 */
   emptySince: number | undefined;
   askedAt: number;
@@ -86,35 +78,28 @@ export class DeletedGroups {
     const wants: WorkloadsWant[] = [];
     // One at a time, because a tenant's workload can be a megabyte in size.
     for (const owner of known.owners) {
-      const workload = await this.#workloadOf(namespace, owner).catch((error: unknown) => {
-        if (!isNotFound(error)) throw error;
-      });
+      const workload = await this.#workloadOf(namespace, owner);
       if (workload !== undefined) wants.push(wantOf(workload, cluster));
     }
     known.workloadGone = wants.length === 0;
     known.want = (["pods", "plain-pods"] as const).find((want) => wants.includes(want)) ?? "nothing";
   }
 
-  async #workloadOf(namespace: string, { kind, name }: Owner): Promise<Workload> {
-    if (kind === "StatefulSet") return await this.#kube.get<Workload>(PATH.statefulSets(namespace, name));
-    const replicaSet = await this.#kube.get<ReplicaSet>(PATH.replicaSets(namespace, name));
-    const deployment = replicaSet.metadata?.ownerReferences?.find((one) => one.controller === true && one.kind === "Deployment");
-    if (deployment === undefined) return replicaSet as Workload;
-    return await this.#kube.get<Workload>(PATH.deployments(namespace, deployment.name));
+  async #workloadOf(namespace: string, owner: WorkloadName): Promise<WorkloadFact | undefined> {
+    const controller = await findWorkload(this.#kube, namespace, owner);
+    if (controller?.kind !== "ReplicaSet" || controller.deployment === undefined) return controller;
+    return await findWorkload(this.#kube, namespace, { kind: "Deployment", name: controller.deployment.name });
   }
 }
 
-function wantOf({ metadata, spec }: Workload, cluster: string): WorkloadsWant {
-  if ((spec?.replicas ?? 0) === 0 || metadata?.deletionTimestamp !== undefined) return "nothing";
-  const namesGroup = [metadata, spec?.template?.metadata].some(
-    (one) => one?.annotations?.[ANNOTATION.cluster] === cluster || one?.labels?.[LABEL.cluster] === cluster,
-  );
-  return namesGroup ? "pods" : "plain-pods";
+function wantOf({ replicas, terminating, group, requestedGroup }: WorkloadFact, cluster: string): WorkloadsWant {
+  if (replicas === 0 || terminating) return "nothing";
+  return group === cluster || requestedGroup === cluster ? "pods" : "plain-pods";
 }
 
-function ownersOf(pods: readonly Pod[]): Owner[] | undefined {
+function ownersOf(pods: readonly Pod[]): WorkloadName[] | undefined {
   const controllers = pods.map(({ metadata }) => metadata?.ownerReferences?.find(({ controller }) => controller === true));
-  const owners = controllers.flatMap((one): Owner[] =>
+  const owners = controllers.flatMap((one): WorkloadName[] =>
     // Ignore overlong names: a tenant can put any text into a pod's ownerReferences.
     (one?.kind === "ReplicaSet" || one?.kind === "StatefulSet") && one.name.length <= MAX_NAME_LENGTH
       ? [{ kind: one.kind, name: one.name }]

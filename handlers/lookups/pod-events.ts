@@ -9,10 +9,11 @@ import type { Obstacle } from "../../model/causes.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { CAUSES } from "../../model/timing.ts";
+import type { GroupOptions } from "../group/source.ts";
 import { mayBeProbe, restartByKubelet } from "../policies/kills.ts";
 import { VAGUE } from "../policies/stalls.ts";
 import { quoted } from "../watch/kubelet-words.ts";
-import type { GroupOptions } from "./source.ts";
+import { LookupOfEach, type Need, ONCE } from "./lookup.ts";
 
 /** A pod has about ten Events. `pods` limits the reads of a group: a message names only one cause. */
 const MAX = { events: 100, pods: 3, words: 200 } as const;
@@ -23,58 +24,37 @@ export interface PodEvent extends Obstacle {
   readonly at: number;
 }
 
-interface Read {
-  /** the occasion of the read */
-  readonly about: string;
-  found: Obstacle | "reading" | undefined;
+type Options = Pick<GroupOptions, "kube" | "group" | "log">;
+
+export function lookUpPodEvents(options: Options): (facts: GroupFacts, memory: Memory) => GroupFacts["podEvents"] {
+  const lookups = new LookupOfEach<Obstacle | undefined>("the Events of a pod", options.log);
+  return (facts, memory) => {
+    const needs = new Map<string, Need<Obstacle | undefined>>();
+    for (const { pod } of facts.members) {
+      const about = needs.size < MAX.pods ? occasion(pod, facts, memory) : undefined;
+      if (about !== undefined) needs.set(pod.uid, needOf(options, pod, about));
+    }
+    const answers = lookups.of(needs);
+    if (answers.size === 0) return undefined;
+    return new Map([...answers].flatMap(([uid, found]) => (found === undefined ? [] : [[uid, found]])));
+  };
 }
 
-export class PodEvents {
-  readonly #options: Pick<GroupOptions, "kube" | "group" | "log">;
-  /** by pod UID */
-  readonly #reads = new Map<string, Read>();
+const needOf = (options: Options, pod: PodFact, about: string): Need<Obstacle | undefined> => ({
+  occasion: about,
+  maxAgeMs: ONCE,
+  read: async () => causeIn(await listEvents(options, pod), pod, about.startsWith("kill")),
+  ifFailed: () => undefined,
+});
 
-  constructor(options: Pick<GroupOptions, "kube" | "group" | "log">) {
-    this.#options = options;
-  }
-
-  /** Starts the reads that are due, and returns what is known. */
-  of(facts: GroupFacts, memory: Memory): Pick<GroupFacts, "podEvents"> {
-    const wanted = facts.members
-      .flatMap(({ pod }) => {
-        const about = occasion(pod, facts, memory);
-        return about === undefined ? [] : [{ pod, about }];
-      })
-      .slice(0, MAX.pods);
-    for (const uid of this.#reads.keys()) if (!wanted.some(({ pod }) => pod.uid === uid)) this.#reads.delete(uid);
-    for (const { pod, about } of wanted) {
-      const before = this.#reads.get(pod.uid);
-      if (before?.about === about || before?.found === "reading") continue;
-      const read: Read = { about, found: "reading" };
-      this.#reads.set(pod.uid, read);
-      this.#list(pod)
-        .then((events) => {
-          read.found = causeIn(events, pod, about.startsWith("kill"));
-        })
-        .catch((err: unknown) => {
-          read.found = undefined;
-          this.#options.log.debug({ err, pod: pod.name }, "the Events of a pod could not be read");
-        });
-    }
-    if (this.#reads.size === 0) return {};
-    return { podEvents: new Map([...this.#reads].flatMap(([uid, { found }]) => (found === undefined ? [] : [[uid, found]]))) };
-  }
-
-  async #list(pod: PodFact): Promise<PodEvent[]> {
-    const { kube, group } = this.#options;
-    const events: PodEvent[] = [];
-    const keep = ({ reason, message, lastTimestamp }: CoreEvent): void => {
-      events.push({ reason: quoted(reason, 40), message: quoted(message, MAX.words), at: Date.parse(lastTimestamp ?? "") || 0 });
-    };
-    const query = { fieldSelector: `involvedObject.uid=${pod.uid}` };
-    for await (const _ of pagesOf(kube, PATH.events(group.namespace), MAX.events, { query }, keep)) break;
-    return events;
-  }
+async function listEvents({ kube, group }: Options, pod: PodFact): Promise<PodEvent[]> {
+  const events: PodEvent[] = [];
+  const keep = ({ reason, message, lastTimestamp }: CoreEvent): void => {
+    events.push({ reason: quoted(reason, 40), message: quoted(message, MAX.words), at: Date.parse(lastTimestamp ?? "") || 0 });
+  };
+  const query = { fieldSelector: `involvedObject.uid=${pod.uid}` };
+  for await (const _ of pagesOf(kube, PATH.events(group.namespace), MAX.events, { query }, keep)) break;
+  return events;
 }
 
 function occasion({ uid, name, kill, obstacle }: PodFact, { at, wallTime }: GroupFacts, memory: Memory): string | undefined {

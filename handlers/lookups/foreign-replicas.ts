@@ -7,17 +7,16 @@ import type { GroupFacts } from "../../model/facts.ts";
 import { isJobPod } from "../../model/job-pods.ts";
 import { redisUp } from "../../model/members.ts";
 import type { ForeignReplica } from "../../model/other-controllers.ts";
+import { LOOKUP_MS } from "../../model/timing.ts";
+import type { GroupOptions } from "../group/source.ts";
 import { deploymentName } from "../pool/state.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
-import type { GroupOptions } from "./source.ts";
 
 /** A backup with `redis-cli --rdb`, and a pod that has just been deleted, are listed as replicas for a moment. */
 const STEADY_MS = 10_000;
 /** A replica that has not acknowledged for this long is gone. Its master lists it until `repl-timeout`. */
 const MAX_LAG_S = 5;
-/** The least time between two searches. A hostile server can list new addresses in each answer. */
-const PAUSE_MS = 10_000;
 const MAX = { replicas: 3, pods: 10, clients: 64, name: 120 } as const;
 
 interface Seen {
@@ -26,10 +25,13 @@ interface Seen {
   who?: string | null;
 }
 
-type Options = Pick<GroupOptions, "kube" | "group" | "log"> & { readonly source: Pick<GroupOptions["source"], "involved"> };
-
 /** Returns the reply of a pod's server to `CLIENT LIST TYPE replica`. */
-type ListReplicas = (podUid: string) => Promise<unknown>;
+export type ListReplicas = (podUid: string) => Promise<unknown>;
+
+interface Options extends Pick<GroupOptions, "kube" | "group" | "log"> {
+  readonly source: Pick<GroupOptions["source"], "involved">;
+  readonly listReplicas: ListReplicas;
+}
 
 interface ForeignLink {
   /** the address that the replica announces, which can be any text */
@@ -39,15 +41,19 @@ interface ForeignLink {
   readonly uid: string;
 }
 
-export class ForeignReplicas {
-  readonly #listReplicas: ListReplicas | undefined;
+export function lookUpForeignReplicas(options: Options): (facts: GroupFacts) => ForeignReplica[] {
+  const replicas = new ForeignReplicas(options);
+  return (facts) => replicas.of(facts);
+}
+
+/** All addresses share one interval, which a `Lookup` for each would not do. */
+class ForeignReplicas {
   readonly #options: Options;
   readonly #task = new BackgroundTask();
   /** by IP address */
   #seen = new Map<string, Seen>();
 
-  constructor(options: Options, listReplicas?: ListReplicas) {
-    this.#listReplicas = listReplicas;
+  constructor(options: Options) {
     this.#options = options;
   }
 
@@ -56,7 +62,7 @@ export class ForeignReplicas {
     const links = facts.leading ? foreignLinks(facts).slice(0, MAX.replicas) : [];
     this.#seen = new Map(links.map(({ ip }) => [ip, this.#seen.get(ip) ?? { since: facts.at }]));
     const unknown = [...this.#seen].filter(([, { since, who }]) => who === undefined && facts.at - since >= STEADY_MS);
-    if (unknown.length > 0 && this.#task.isDue(PAUSE_MS)) {
+    if (unknown.length > 0 && this.#task.isDue(LOOKUP_MS.foreignReplicas)) {
       const own = ownAddresses(facts);
       const lookUp = async (): Promise<void> => {
         for (const [ip, seen] of unknown) seen.who = await this.#whoAnnounces(ip, links, own);
@@ -71,7 +77,7 @@ export class ForeignReplicas {
 
   /** With `replica-announce-ip`, only the replica's connection shows where it runs. */
   async #whoAnnounces(ip: string, links: readonly ForeignLink[], own: ReadonlySet<string | undefined>): Promise<string | null> {
-    const reply = await this.#listReplicas?.(links.find((link) => link.ip === ip)?.uid ?? "");
+    const reply = await this.#options.listReplicas(links.find((link) => link.ip === ip)?.uid ?? "");
     const peers = peersIn(reply).filter((peer) => !own.has(peer));
     const unannounced = peers.includes(ip) ? [] : peers.filter((peer) => !links.some((link) => link.ip === peer));
     const found = new Set<string | null | undefined>();

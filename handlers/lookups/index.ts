@@ -1,0 +1,53 @@
+/** The table of a group's lookups. A calm group of several pods needs none that asks the API server for its own objects. */
+import type { GroupFacts } from "../../model/facts.ts";
+import type { Memory } from "../../model/memory.ts";
+import type { GroupOptions } from "../group/source.ts";
+import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
+import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
+import { lookUpPodEvents } from "./pod-events.ts";
+import { lookUpWaysToReplica } from "./ways-to-replica.ts";
+import { lookUpScale } from "./workload-scales.ts";
+
+export interface LookupOptions extends GroupOptions {
+  readonly listReplicas: ListReplicas;
+}
+
+/** Called once for each group. The function that it returns starts the reads that are due, and returns what is known. */
+type Row<Fact> = (options: LookupOptions) => (facts: GroupFacts, memory: Memory) => Fact;
+
+/** By the fact that each lookup produces. `LOOKUP_MS` in model/timing/lookups.ts has their intervals. */
+const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } = {
+  // While the master is the only pod of its Deployment: has that left the group?
+  mastersDeployment: lookUpMastersDeployment,
+  // While a Deployment has one pod: does it wait for more?
+  singlePodDeployments: lookUpSinglePodDeployments,
+  // During a long full sync, load or rewrite: is the progress deadline near?
+  deploymentsAtWork: lookUpDeploymentsAtWork,
+  // While pods or the last master's volume are missing: was the workload scaled down?
+  scale: lookUpScale,
+  // While a server outside the group replicates from it: whose pod is that?
+  foreignReplicas: lookUpForeignReplicas,
+  // When a pod stands still or was killed: what does the kubelet say?
+  podEvents: lookUpPodEvents,
+  // While clients write to a replica: which Services lead there?
+  waysToReplica: lookUpWaysToReplica,
+  // The next two are read once for all groups. Where do redis-ha's own pods run, and can a crowded pod move?
+  placement:
+    ({ placement, group }) =>
+    (_, memory) =>
+      placement?.of(group.namespace, memory.spread),
+  // Does the API server refuse the workload's new pods?
+  failedCreate:
+    ({ failedCreate }) =>
+    () =>
+      failedCreate?.(),
+};
+
+/** Returns a function that adds the answers of all lookups to the facts of a round. No lookup sees the answer of another. */
+export function groupLookups(options: LookupOptions): (facts: GroupFacts, memory: Memory) => GroupFacts {
+  const lookups = Object.entries(LOOKUPS).map(([name, row]) => ({ name, lookUp: row(options) }));
+  return (facts, memory) => ({
+    ...facts,
+    ...Object.fromEntries(lookups.map(({ name, lookUp }) => [name, lookUp(facts, memory)])),
+  });
+}

@@ -1,0 +1,22 @@
+/** How old the answer of each lookup may get before it is read again (handlers/lookups/). Workloads are not watched. */
+export const LOOKUP_MS = {
+  /** The Deployment of a master that is its only pod. */
+  mastersDeployment: 2500,
+  /** A Deployment of one pod that rolls out, or waits for more pods. */
+  growingDeployment: 1000,
+  /** Any other Deployment of one pod. */
+  singlePodDeployment: 60_000,
+  /** A Deployment whose pod works on its data. Work that is shorter than this causes no request. */
+  deploymentAtWork: 5000,
+  /** The workloads of a group whose last master's volume has no pod. */
+  scaleInOutage: 5000,
+  /** The workloads of a group with too few pods. */
+  scale: 30_000,
+  /** The plain Redis of a group that redis-ha cannot manage. */
+  stillServing: 10_000,
+  /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */
+  foreignReplicas: 10_000,
+} as const;
+
+/** When a write to a Deployment is planned again although the Deployment has not changed, because the write has failed. */
+export const WRITE_AGAIN_MS = { growth: 60_000, progressDeadline: 30_000 } as const;
