@@ -33,23 +33,18 @@ import { BOOTSTRAP, RECOVERY } from "../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
 import { saying, start } from "./archive/start.ts";
 import { startCandidateOf } from "./archive/start-sources.ts";
-import { passedOverForRepair, repairableData } from "./damaged-files.ts";
-import { awaitedClaim, plainPodIsCurrent, withoutOldClaims } from "./newest-claim.ts";
+import { awaitedClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { unstartedMessage } from "./other-controllers.ts";
+import { lastVolume, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
 import { type Context, halted, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
-  fileTime,
   hasLastMastersFiles,
   hasUnloadedFiles,
-  isFurther,
-  isLastMaster,
   isLateWithKeys,
   isRepaired,
   mayHoldKeys,
-  rankForRecovery,
   unlessReplaced,
-  unloadedFilesMessage,
   whyChosen,
 } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
@@ -92,13 +87,51 @@ export const recover: Policy = (context): Step => {
       REASON.WaitingForPods,
       `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
     );
-  return (
-    waitForSilentLoad(facts, up, record) ??
-    waitForClaim(context, up) ??
-    waitForRestart(context, up, record) ??
-    choose(context, up, record)
-  );
+  return choose({ ...context, record, up });
 };
+
+/** A rule returns the step to take, or undefined if it does not apply. In each list, the first rule that applies decides. */
+type Rule<Known> = (known: Known) => Step | undefined;
+
+/** The data of the servers cannot be compared yet. */
+const BEFORE_RANKING: readonly Rule<TotalOutage>[] = [
+  waitForSilentLoad,
+  waitForClaim,
+  waitForRestart,
+  waitForLoad,
+  waitForAnswer,
+];
+
+/** The server with the best data is known, but may not simply become the master. */
+const AFTER_RANKING: readonly Rule<RankedOutage>[] = [
+  // What the user has chosen or done comes before any wait.
+  haltIfManual,
+  startAnew,
+  haltIfScaledDown,
+  // Fresher data may yet arrive. These waits end with `recovery-wait`.
+  waitForVolumes,
+  waitForPodOfVolume,
+  waitForPods,
+  // Nothing more has arrived.
+  haltIfDataIsMissing,
+  waitForIntactFiles,
+];
+
+function choose(outage: TotalOutage): Step {
+  const wait = firstStep(BEFORE_RANKING, outage);
+  if (wait !== undefined) return wait;
+  const ranked = rankOutage(outage);
+  if (ranked === undefined) return NOTHING;
+  return firstStep(AFTER_RANKING, ranked) ?? promoteBest(ranked);
+}
+
+function firstStep<Known>(rules: readonly Rule<Known>[], known: Known): Step | undefined {
+  for (const rule of rules) {
+    const step = rule(known);
+    if (step !== undefined) return step;
+  }
+  return undefined;
+}
 
 /**
  * Makes unconfigured sentinels monitor the last master, so that they can vote. This is needed only while another
@@ -114,7 +147,7 @@ function configureSentinelsToVote({ facts, found }: Context): Action[] {
  * A server answers nothing while it loads one large value. A long load has used up `recovery-wait` by then, so that wait
  * begins again with the server's silence. Otherwise an older volume would win, or the group would halt.
  */
-function waitForSilentLoad(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): Step | undefined {
+function waitForSilentLoad({ facts, up, record }: TotalOutage): Step | undefined {
   if (up.some((one) => one.redis.keys > 0 && hasLastMastersFiles(one, record))) return undefined;
   const loading = redisMembers(facts).filter(({ pod, redis }) => {
     const mayRun = !pod.terminating && !pod.containerEnded && (redis?.state === "timeout" || redis?.state === "unknown");
@@ -124,7 +157,7 @@ function waitForSilentLoad(facts: GroupFacts, up: readonly RedisMember[], record
 }
 
 /** Unlike the wait for other volumes, this one never ends by itself: a pool has claims that no pod has used for long. */
-function waitForClaim({ facts, memory }: Context, up: readonly RedisMember[]): Step | undefined {
+function waitForClaim({ facts, memory, up }: TotalOutage): Step | undefined {
   const message = awaitedClaim(facts, redisUp(facts));
   if (message === undefined) return undefined;
   // A Ready pod would let the roll-out end a plain pod that is yet to be copied.
@@ -137,7 +170,7 @@ function waitForClaim({ facts, memory }: Context, up: readonly RedisMember[]): S
  * A server that restarts to load its files counts like one that loads them: they may be newer than the last master's snapshot.
  * It gets `recovery-wait` from its own end too, because the long load of another server may have used up that of the group.
  */
-function waitForRestart({ facts, memory }: Context, up: readonly RedisMember[], record: MasterRecord): Step | undefined {
+function waitForRestart({ facts, memory, up, record }: TotalOutage): Step | undefined {
   const waitedMs = ({ redis }: MemberFact): number =>
     Math.min(couldChooseForMs(facts, memory), redis?.state === "refused" ? redis.forMs : 0);
   const restarting = redisMembers(facts).filter(
@@ -150,8 +183,38 @@ function waitForRestart({ facts, memory }: Context, up: readonly RedisMember[], 
   return waiting(REASON.WaitingForPods, `${listed(restarting.map(nameOf))} restarts to load its data`);
 }
 
+function waitForLoad({ up }: TotalOutage): Step | undefined {
+  const loading = up.filter(({ redis }) => redis.loading);
+  if (loading.length > 0)
+    return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
+  return undefined;
+}
+
+function waitForAnswer({ facts }: TotalOutage): Step | undefined {
+  const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithKeys(one));
+  if (connecting.length === 0) return undefined;
+  return waiting(REASON.WaitingForPods, `${listed(connecting.map(nameOf))} has not answered yet`);
+}
+
+function haltIfManual({ facts, best, record }: RankedOutage): Step | undefined {
+  // If a replaced claim may have restored data, `start` halts instead. Its message offers both that data and the group's own.
+  if (facts.settings.recovery !== "manual" || isRestoreDisputed(facts)) return undefined;
+  return halted(
+    facts,
+    REASON.HaltedManualRecovery,
+    `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, unlessReplaced(facts, record))}). ` +
+      `To promote this pod: ${toChoose(facts, best.member.pod.name)}`,
+  );
+}
+
+function startAnew(ranked: RankedOutage): Step | undefined {
+  if (!hasStartedOver(ranked.facts)) return undefined;
+  const message = `the workload is new, and the claims of the former one were deleted, also ${lastVolume(ranked.record)}. The group starts without their data`;
+  return saying([{ reason: REASON.StartedAnew, message }], promoteBest(ranked));
+}
+
 /** Halts if the workload was scaled so far down that no pod will start on the last master's volume. No wait would help. */
-function waitForScaling({ facts, memory }: Context, up: readonly RedisMember[]): Step | undefined {
+function haltIfScaledDown({ facts, memory, up }: RankedOutage): Step | undefined {
   const unstarted = facts.scale?.unstarted;
   if (unstarted === undefined) return undefined;
   if (unstarted === "unread") {
@@ -167,85 +230,68 @@ function waitForScaling({ facts, memory }: Context, up: readonly RedisMember[]):
   };
 }
 
-/** About a replaced claim the table of sources asks instead, because it names both choices. */
-const isManual = (facts: GroupFacts): boolean => facts.settings.recovery === "manual" && !isRestoreDisputed(facts);
+function waitForVolumes(ranked: RankedOutage): Step | undefined {
+  const { facts, memory, up, record, missing, mayWait, isLastVolumeMissing, missingData } = ranked;
+  const withVolume = missing.filter(({ pod, redis }) => pod.volume !== undefined || redis?.state === "timeout");
+  if (!mayWait || (!isLastVolumeMissing && withVolume.length === 0 && missingData === undefined)) return undefined;
+  const pods = withVolume.map(({ pod }) => `${pod.volume === undefined ? "" : `volume ${pod.volume} of `}pod ${pod.name}`);
+  const what = isLastVolumeMissing ? lastVolume(record) : listed(pods) || `a volume with data (${missingData})`;
+  const remainingS = (facts.settings.recoveryWaitMs - couldChooseForMs(facts, memory)) / 1000;
+  const message = `redis-ha waits up to ${Math.ceil(remainingS / 30) * 30} s for ${what}, which may have fresher data`;
+  return {
+    ...waiting(REASON.WaitingForLastMaster, message, up.flatMap(readyWhileWaiting)),
+    memory: awaitVolumes(facts, memory, withVolume),
+  };
+}
 
-function choose(context: Context, up: readonly RedisMember[], record: MasterRecord): Step {
-  const { facts, memory } = context;
-  const waitedMs = couldChooseForMs(facts, memory);
-  const loading = up.filter(({ redis }) => redis.loading);
-  if (loading.length > 0)
-    return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
-  const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithKeys(one));
-  if (connecting.length > 0) return waiting(REASON.WaitingForPods, `${listed(connecting.map(nameOf))} has not answered yet`);
-  const damaged = passedOverForRepair(facts);
-  const missing = redisMembers(facts).filter(
-    (member) => !member.pod.orphan && !damaged.includes(member.pod) && !up.some((one) => one.member === member),
+function waitForPodOfVolume({ facts, memory, up, mayWait }: RankedOutage): Step | undefined {
+  const volumes = volumesBetweenPods(facts, memory);
+  if (!mayWait || volumes.length === 0) return undefined;
+  return waiting(REASON.WaitingForPods, `no pod has the volume ${listed(volumes)} yet`, up.flatMap(readyWhileWaiting));
+}
+
+/** Waits for pods without a volume: briefly for any of them, and longer for one that may have files. */
+function waitForPods({ facts, memory, best, missing, mayWait }: RankedOutage): Step | undefined {
+  // A missing pod may have better data in its files if `best` is empty or persistence is on. Do not wait for those
+  // files if `best` has keys and is terminating: its data could be lost during the wait.
+  const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
+  const isEarly = couldChooseForMs(facts, memory) < RECOVERY.pendingMs;
+  const pending = missing.filter((one) => isEarly || (filesMatter && mayHaveFiles(one)));
+  if (!mayWait || pending.length === 0) return undefined;
+  return waiting(REASON.WaitingForPods, `not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
+}
+
+function haltIfDataIsMissing(ranked: RankedOutage): Step | undefined {
+  const { facts, best, up, missing, missingData } = ranked;
+  if (missingData === undefined) return undefined;
+  const haltStep = halted(
+    facts,
+    REASON.HaltedDataMissing,
+    `no pod has data, and ${missingData}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
   );
-  const lasts = up.filter((one) => isLastMaster(one, record));
-  const newest = unlessReplaced(facts, record);
-  const last = lasts.find((one) => isLastMaster(one, newest) && one.redis.keys > 0 && hasLastMastersFiles(one, record));
-  const volumeAbsent = record.volume !== undefined && lasts.length === 0 && damaged.length === 0;
-  const best = rankForRecovery(withoutOldClaims(facts, [...up, ...orphansWithMoreData(facts, up, newest)]), newest)[0];
-  if (best === undefined) return NOTHING;
-
-  if (isManual(facts)) {
-    return halted(
-      facts,
-      REASON.HaltedManualRecovery,
-      `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, newest)}). ` +
-        `To promote this pod: ${toChoose(facts, best.member.pod.name)}`,
-    );
-  }
-  if (hasStartedOver(facts)) {
-    const message = `the workload is new, and the claims of the former one were deleted, also ${lastVolume(record)}. The group starts without their data`;
-    return saying([{ reason: REASON.StartedAnew, message }], recoverWith(context, best, record));
-  }
-  const unstarted = waitForScaling(context, up);
-  if (unstarted !== undefined) return unstarted;
-  const lacking = best.redis.keys === 0 ? lackingData(facts, { up, lasts, missing, record }) : undefined;
-  if (last === undefined && waitedMs < facts.settings.recoveryWaitMs) {
-    const withVolume = missing.filter(({ pod, redis }) => pod.volume !== undefined || redis?.state === "timeout");
-    if (volumeAbsent || withVolume.length > 0 || lacking !== undefined) {
-      const pods = withVolume.map(({ pod }) => `${pod.volume === undefined ? "" : `volume ${pod.volume} of `}pod ${pod.name}`);
-      const what = volumeAbsent ? lastVolume(record) : listed(pods) || `a volume with data (${lacking})`;
-      const remainingS = (facts.settings.recoveryWaitMs - waitedMs) / 1000;
-      const message = `redis-ha waits up to ${Math.ceil(remainingS / 30) * 30} s for ${what}, which may have fresher data`;
-      return {
-        ...waiting(REASON.WaitingForLastMaster, message, up.flatMap(readyWhileWaiting)),
-        memory: awaitVolumes(facts, memory, withVolume),
-      };
-    }
-    const between = volumesBetweenPods(facts, memory);
-    if (between.length > 0)
-      return waiting(REASON.WaitingForPods, `no pod has the volume ${listed(between)} yet`, up.flatMap(readyWhileWaiting));
-    // A missing pod may have better data in its files if `best` is empty or persistence is on. Do not wait for those
-    // files if `best` has keys and is terminating: its data could be lost during the wait.
-    const filesMatter = best.redis.keys === 0 || (best.redis.saves && !best.member.pod.terminating);
-    const pending = missing.filter((one) => waitedMs < RECOVERY.pendingMs || (filesMatter && mayHaveFiles(one)));
-    if (pending.length > 0) return waiting(REASON.WaitingForPods, `not up yet: ${listed(pending.map(({ pod }) => pod.name))}`);
-  }
-  if (lacking !== undefined) return withoutData(context, best, { up, missing }, lacking);
-  return waitForIntactFiles(context, best, up) ?? recoverWith(context, best, record);
+  // A StatefulSet may create the pod with the data only after these pods are Ready.
+  const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
+  // A restore would overwrite data that is still there, and that may be newer than the archive.
+  return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles) ? step : start(ranked, startCandidateOf(facts, best, true), step);
 }
 
 /** A StatefulSet could not create its next pod while this one did not start. That pod's files may be intact. */
-function waitForIntactFiles({ facts, memory }: Context, best: RedisMember, up: readonly RedisMember[]): Step | undefined {
+function waitForIntactFiles({ facts, memory, best, up }: RankedOutage): Step | undefined {
   const nextMayCome = best.member.pod.ofStatefulSet === true && up.length === redisMembers(facts).length;
   if (!isRepaired(best) || !nextMayCome || couldChooseForMs(facts, memory) >= BOOTSTRAP.nextPodMs) return undefined;
   const message = `${best.member.pod.name} is repaired. redis-ha waits for pods that are not created yet, whose files may be intact`;
   return waiting(REASON.WaitingForPods, message, up.flatMap(readyWhileWaiting));
 }
 
-function recoverWith(context: Context, best: RedisMember, record: MasterRecord): Step {
-  const { facts } = context;
+function promoteBest(ranked: RankedOutage): Step {
+  const { facts, best, record } = ranked;
   if (best.redis.keys === 0 && facts.furtherOutsiders === "unread" && mayBeOutside(redisMembers(facts), record))
     return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Sentinels that cannot log in would replace the new master. But the data of a terminating pod cannot wait.
   if (facts.loginsPending === true && !best.member.pod.terminating)
     return waiting(REASON.WaitingForSentinel, "the password has changed, so the sentinels first log in to the restarted servers");
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, unlessReplaced(facts, record))}`;
-  return start(context, startCandidateOf(facts, best), {
+  return start(ranked, startCandidateOf(facts, best), {
     actions: [
       {
         kind: "promote",
@@ -265,21 +311,6 @@ function recoverWith(context: Context, best: RedisMember, record: MasterRecord):
   });
 }
 
-function withoutData(context: Context, best: RedisMember, { up, missing }: Pick<Found, "up" | "missing">, lacking: string): Step {
-  const { facts } = context;
-  const haltStep = halted(
-    facts,
-    REASON.HaltedDataMissing,
-    `no pod has data, and ${lacking}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
-  );
-  // A StatefulSet may create the pod with the data only after these pods are Ready.
-  const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
-  // A restore would overwrite data that is still there, and that may be newer than the archive.
-  return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles)
-    ? step
-    : start(context, startCandidateOf(facts, best, true), step);
-}
-
 /**
  * Returns how many votes the promotion needs. If Sentinel could fail over at the same time, a majority is needed to
  * prevent two masters. Otherwise no votes are needed.
@@ -289,56 +320,6 @@ function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): n
   const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
   const needed = majority(facts);
   return !neverFollowed && hasMastersData(best, record.replid ?? "") && monitoring(facts).length >= needed ? needed : 0;
-}
-
-const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volume ${volume} of the last master ${pod}`;
-
-/** The members after an outage. */
-interface Found {
-  /** members whose Redis answers; an answer from another pod at the same address does not count */
-  readonly up: readonly RedisMember[];
-  /** members of `up` that are the last master's pod or have its volume */
-  readonly lasts: readonly RedisMember[];
-  /** the other Redis members, except orphans */
-  readonly missing: readonly MemberFact[];
-  readonly record: MasterRecord;
-}
-
-/**
- * Checks whether the group may start with an empty master. Returns undefined if it may. Otherwise returns a message
- * about the missing data, such as an unreachable server that had keys, or a missing volume.
- */
-function lackingData(facts: GroupFacts, { up, lasts, missing, record }: Found): string | undefined {
-  const { masterService } = facts;
-  const repair = repairableData(facts);
-  if (repair !== undefined) return `some files are damaged. ${repair}`;
-  const silent = missing.find(mayHoldKeys);
-  if (silent !== undefined) return `${nameOf(silent)}, which had keys, does not answer`;
-  const unread = up.find(hasUnloadedFiles);
-  if (unread !== undefined) return unloadedFilesMessage(unread.member.pod.name);
-  if (record.volume !== undefined && lasts.length === 0) return `${lastVolume(record)} is not there`;
-  if (lasts.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
-  // No volume can have data that the servers do not save there. A plain Redis would start empty too.
-  if (up.every(({ redis }) => !redis.saves || redis.report?.outsideVolume !== undefined)) return undefined;
-  // If the last master has data files but no keys, the group really was empty. Do not conclude this during a halt: an
-  // empty server may have written the files since, when it shut down.
-  const isHalted = masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
-  if (!isHalted && lasts.some((one) => fileTime(one) > 0)) return undefined;
-  const absent = missing.find(({ pod }) => pod.volume !== undefined);
-  if (absent !== undefined) return `volume ${absent.pod.volume} of pod ${nameOf(absent)} is not there`;
-  const volumes = up.flatMap(({ member }) => member.pod.volume ?? []);
-  if (volumes.length === 0) return undefined;
-  if (isHalted) return `the files on ${listed(volumes)} were written after the outage`;
-  return up.some((one) => fileTime(one) > 0) ? undefined : `no data file from before the outage is on ${listed(volumes)}`;
-}
-
-/**
- * Returns the orphans (running servers whose pods were force-deleted) that have more data than all servers in `up`. An
- * orphan is master only briefly: the replicas copy its data, and `handover` then promotes one of them.
- */
-function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
-  const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
-  return redisUp(facts).filter((one) => one.member.pod.orphan && one.redis.keys > 0 && !one.redis.loading && hasMore(one));
 }
 
 /**

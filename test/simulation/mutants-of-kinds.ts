@@ -136,7 +136,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
       change(
         "handlers/policies/recover.ts",
         "if (loading.length > 0)",
-        "if (loading.some(({ redis }) => facts.wallTime - redis.report.bootedAt < 3000))",
+        "if (loading.some(({ redis }) => Date.now() - redis.report.bootedAt < 3000))",
       ),
     ],
   },
