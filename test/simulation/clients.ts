@@ -1,5 +1,6 @@
 /**
  * A client of the group. It writes unique keys through the master Service, one after the other, with a timeout of 1 s.
+ * With `Shape.queue` it also deletes the oldest keys, as a worker does with finished jobs.
  * After any error it opens a new connection. With `Shape.sentinelClient`, one client bypasses the Service.
  */
 import { REDIS_PORT } from "../../model/names.ts";
@@ -21,6 +22,8 @@ export class Writer {
   readonly acknowledged = new Map<string, number>();
   /** the error of the last failed connection or write; a successful write resets it to "" */
   trouble = "";
+  /** the share of its commands that delete a few keys. With 1 it deletes all keys, and adds none */
+  deleteShare = 0;
   /** called with each error reply of a server */
   onErrorReply: (text: string) => void = () => undefined;
   readonly #network: Network;
@@ -94,16 +97,23 @@ export class Writer {
     end.onMessage = (message) => {
       const [reply] = (message as Answers).replies ?? [];
       if (turn !== this.#turn || reply === undefined) return;
-      if (reply !== "OK") {
+      if (reply instanceof Error) {
         this.onErrorReply(String(reply));
         return this.#retry(String(reply));
       }
       this.#turn += 1;
       this.trouble = "";
-      this.acknowledged.set(write, this.proc.world.now);
+      // A deletion that has found no key has changed nothing.
+      if (reply !== 0) this.acknowledged.set(write, this.proc.world.now);
       const { random } = this.proc.world;
       this.proc.after(random.chance(0.2) ? random.next() * 5 : 20 + random.next() * 250, () => this.#write(end));
     };
-    end.send({ commands: [["SET", write]] } satisfies Commands);
+    end.send({ commands: [this.#command(write)] } satisfies Commands);
+  }
+
+  #command(write: string): string[] {
+    const { random } = this.proc.world;
+    if (this.deleteShare === 0 || !random.chance(this.deleteShare)) return ["SET", write];
+    return ["DELETE-OLDEST", write, String(this.deleteShare === 1 ? Number.MAX_SAFE_INTEGER : random.integer(1, 4))];
   }
 }

@@ -70,6 +70,15 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "ask for a restore"; readonly value: "latest" | "cancel" }
   | { readonly kind: "drain"; readonly target: Target; readonly ms: number }
   | { readonly kind: "rollout" }
+  | { readonly kind: "undo rollout" }
+  /** `kubectl scale` of the first workload */
+  | { readonly kind: "scale"; readonly replicas: number }
+  /** for `ms`, the clients delete all keys and add none */
+  | { readonly kind: "work off"; readonly ms: number }
+  /** a replica is replaced while only the master's node has room. The run goes on for `ms`, so that the handlers can move it */
+  | { readonly kind: "crowd"; readonly ms: number }
+  /** the API server refuses new pods, as with a full ResourceQuota */
+  | { readonly kind: "refuse pods"; readonly ms: number }
   | { readonly kind: "kill all redis" }
   | { readonly kind: "delete sentinel"; readonly number: number; readonly force: boolean }
   | { readonly kind: "kill master at write"; readonly afterMs: number }
@@ -113,6 +122,11 @@ const PLANNED: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "ask for a handover",
   "drain",
   "rollout",
+  "undo rollout",
+  "scale",
+  "work off",
+  "crowd",
+  "refuse pods",
   "scale to zero",
   "raise memory limit",
   "leave and return",

@@ -197,6 +197,21 @@ export class Faults {
       case "rollout":
         this.#pods.rollout();
         return;
+      case "undo rollout":
+        this.#pods.undoRollout();
+        return;
+      case "scale":
+        this.#group.workloads[0]?.scale(fault.replicas);
+        return;
+      case "work off":
+        this.#workOff(fault.ms);
+        return;
+      case "crowd":
+        this.#pods.crowd(this.#pod("replica"));
+        return;
+      case "refuse pods":
+        this.#pods.refusePods(fault.ms);
+        return;
       case "ask for a handover":
         this.#service.annotate(REQUEST.handover, (fault.target && this.#pod(fault.target)?.name) ?? "any");
         return;
@@ -249,6 +264,16 @@ export class Faults {
       default:
         this.#toHandler(fault);
         return;
+    }
+  }
+
+  #workOff(ms: number): void {
+    for (const writer of this.#group.writers) {
+      const { deleteShare } = writer;
+      writer.deleteShare = 1;
+      this.#whenOver(ms, () => {
+        writer.deleteShare = deleteShare;
+      });
     }
   }
 

@@ -9,6 +9,7 @@ import { maxLagDefaultS } from "../../model/settings.ts";
 import { type Route, Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
 import { EndpointController, NAMESPACE, NodeProxy } from "./cluster/controllers.ts";
+import { budgetsAllow } from "./cluster/evictions.ts";
 import { Membership } from "./cluster/membership.ts";
 import { Neighbour } from "./cluster/neighbour.ts";
 import { startOtherGroup } from "./cluster/other-group.ts";
@@ -30,6 +31,8 @@ import type { Host, World } from "./world/world.ts";
 
 export const SERVICE = masterServiceName(CLUSTER);
 
+const DELETE_SHARE = { grows: 0.1, "often empty": 0.5 } as const;
+
 export class SimGroup {
   readonly world: World;
   readonly shape: Shape;
@@ -50,8 +53,6 @@ export class SimGroup {
   /** set if the workload can leave the group */
   readonly membership: Membership | undefined;
   readonly neighbour: Neighbour | undefined;
-  /** how many sentinels the group should have */
-  readonly sentinels: number;
   readonly servers: RedisServer[] = [];
   /** called for every server that starts, so that a fault can be triggered by a command to that server */
   onServer: (server: RedisServer) => void = () => undefined;
@@ -84,16 +85,9 @@ export class SimGroup {
           { name: "handlers-0", clockOffset: 0 },
           { name: "handlers-1", clockOffset: 0 },
         ];
-    for (const node of this.nodes) this.api.put("nodes", { metadata: { name: node.name }, spec: {} });
-    const [replicaSet, deployment] = ["cache-rs", "cache"];
-    const owner = { apiVersion: "apps/v1", kind: "Deployment", name: deployment, uid: "uid-deployment", controller: true };
-    const { metadata: ownReplicaSet } = this.api.put("replicasets", {
-      metadata: { name: replicaSet, namespace: NAMESPACE, ownerReferences: [owner] },
-    });
-    this.api.put("deployments", {
-      metadata: { name: deployment, namespace: NAMESPACE },
-      spec: { selector: { matchLabels: { app: "cache" } } },
-    });
+    const status = { conditions: [{ type: "Ready", status: "True" }] };
+    for (const node of this.nodes) this.api.put("nodes", { metadata: { name: node.name }, spec: {}, status });
+    this.api.evict = (name, isDryRun) => this.#evict(name, isDryRun);
     this.#storePassword();
     const labels = { app: CLUSTER };
     if (shape.plain === true)
@@ -125,13 +119,6 @@ export class SimGroup {
       api: this.api,
       store: this.store,
       settings: podSettings(shape, SERVICE),
-      workload:
-        shape.plain === true
-          ? {
-              labels,
-              ownerReferences: [{ kind: "ReplicaSet", name: replicaSet, uid: ownReplicaSet.uid, controller: true }],
-            }
-          : undefined,
       password: () => this.password,
       size: () => this.size,
       outOfMemory: (server, pod) => this.onOutOfMemory(server, pod),
@@ -166,6 +153,7 @@ export class SimGroup {
       },
     };
     const usable = (host: Host): boolean => !this.cordoned.has(host) && !this.off.has(host);
+    const nodes = { hosts: this.nodes, usable, admitted: () => this.#isWebhookUp };
     const { stateful } = shape;
     this.workloads = layout(shape).map(
       (one) =>
@@ -173,12 +161,11 @@ export class SimGroup {
           ...one,
           stateful: stateful && one.part.redis,
           plain: shape.plain === true,
-          hosts: this.nodes,
-          usable,
+          ordered: shape.ordered === true,
+          ...nodes,
         }),
     );
-    this.neighbour = shape.neighbour === true ? new Neighbour(shared, { hosts: this.nodes, usable }) : undefined;
-    this.sentinels = shape.apart ? SENTINELS : shape.replicas;
+    this.neighbour = shape.neighbour === true ? new Neighbour(shared, nodes) : undefined;
     this.handlers = Array.from(
       { length: shape.handlers },
       (_, at) => new HandlerReplica(world, this.network, this.api, handlerHosts[at] ?? this.control, `handler-${"AB"[at]}`),
@@ -193,14 +180,34 @@ export class SimGroup {
     this.writers = places.map(
       ([host, route], at) => new Writer(world, this.network, route, host, `client-${at + 1}`, SERVICE, () => this.#password),
     );
+    for (const writer of this.writers) writer.deleteShare = shape.queue === undefined ? 0 : DELETE_SHARE[shape.queue];
+  }
+
+  /** In this model the webhook answers while a process of the handlers runs. */
+  get #isWebhookUp(): boolean {
+    return this.handlers.some(({ alive, proc }) => alive && proc?.frozen !== true);
+  }
+
+  #evict(name: string, isDryRun: boolean): boolean {
+    const workloads = [...this.workloads, ...(this.neighbour === undefined ? [] : [this.neighbour.workload])];
+    const pod = workloads.flatMap(({ living }) => living).find((one) => one.name === name);
+    if (pod === undefined || !budgetsAllow(this.api, workloads, pod)) return false;
+    if (!isDryRun) pod.deleteGracefully();
+    return true;
+  }
+
+  /** How many sentinels the group should have. A workload that is scaled to 0 still has those of its ending pods. */
+  get sentinels(): number {
+    const { apart, plain, replicas } = this.shape;
+    if (apart === true) return SENTINELS;
+    return plain === true ? replicas : this.workloads[0]?.replicas || replicas;
   }
 
   #startPlain(): Membership | undefined {
     const { world, api, shape } = this;
     const [workload] = this.workloads;
     if (workload === undefined) return undefined;
-    // In this model the webhook answers while a process of the handlers runs.
-    const admitted = (): boolean => this.handlers.some(({ alive, proc }) => alive && proc?.frozen !== true);
+    const admitted = (): boolean => this.#isWebhookUp;
     const copyMs = 3 * totalMs(shape.size?.durations);
     return new Membership({ world, api, workload, service: SERVICE, replicas: shape.replicas, copyMs, admitted });
   }

@@ -1,4 +1,5 @@
-/** Runs the real handlers (handlers/manager.ts), unchanged, as a process in the simulation. */
+/** Runs the real handlers (handlers/manager.ts), unchanged and with the default flags of `serve`, as a process in the simulation. */
+import { handlersOptions } from "../../cli/serve/handlers-options.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
@@ -6,6 +7,8 @@ import type { ApiServer } from "./cluster/api.ts";
 import { simulatedKube } from "./cluster/kube.ts";
 import type { Network } from "./world/network.ts";
 import { type Host, Proc, type World } from "./world/world.ts";
+
+const FLAGS = { namespace: "redis-ha" } as const;
 
 /** No-op metrics. */
 const metrics = new Proxy(
@@ -79,7 +82,7 @@ export class HandlerReplica {
       if (/this is a bug/.test(text)) this.bugs.push(text);
       world.log(this.name, text);
     };
-    const options = {
+    const options = handlersOptions(FLAGS, {
       kube,
       metrics,
       log: logTo(tell),
@@ -89,10 +92,9 @@ export class HandlerReplica {
           this.onSaid(reason);
         },
       },
-      namespace: "redis-ha",
       identity: `${this.name}-${this.#starts}`,
       isEarlierProcess: (holder: string) => holder.startsWith(`${this.name}-`),
-    };
+    });
     proc.after(0, () => {
       startHandlers(options).then(
         (handlers) => {

@@ -200,6 +200,19 @@ export class Ledger {
   }
 
   /**
+   * Leaves out the writes whose loss no client could notice: a key that a client has deleted anyway, and a deletion of keys
+   * that the final data never had. Any other lost deletion has brought keys back, and counts like a lost key.
+   */
+  noticeable(acknowledged: ReadonlyMap<string, number>, final: Entry): ReadonlyMap<string, number> {
+    const deletedBy = (write: string): readonly string[] | undefined => this.#accepted.get(write)?.entry.deleted;
+    const deleted = new Set([...this.#accepted.keys()].flatMap((write) => deletedBy(write) ?? []));
+    if (deleted.size === 0) return acknowledged;
+    const added = writesOf(final);
+    const matters = (write: string): boolean => deletedBy(write)?.some((key) => added.has(key)) ?? !deleted.has(write);
+    return new Map([...acknowledged].filter(([write]) => matters(write)));
+  }
+
+  /**
    * Returns the number of all lost writes (`lost`), and a description of each avoidable loss (`wrong`). `passedOver`
    * counts the lost writes that another running server than their master had at the promotion.
    */
@@ -218,8 +231,9 @@ export class Ledger {
       if (promotion?.others.some(({ server, head }) => server.disk !== accepted.server.disk && has(head, accepted.entry)))
         passedOver += 1;
       const why = this.#whyWrong(accepted, promotion);
+      const what = accepted.entry.deleted === undefined ? write : `the deletion ${write}`;
       if (why !== undefined)
-        wrong.push(`${write}, acknowledged by ${accepted.server.name} at ${(at / 1000).toFixed(3)} s, is gone: ${why}`);
+        wrong.push(`${what}, acknowledged by ${accepted.server.name} at ${(at / 1000).toFixed(3)} s, is gone: ${why}`);
     }
     return { lost, passedOver, wrong };
   }

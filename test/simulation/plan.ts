@@ -6,6 +6,7 @@
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
 import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
+import { drawLifeSituation } from "./life-situations.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawHelloRefusal, type HelloRefusal } from "./servers/refusing-sentinels.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
@@ -36,8 +37,21 @@ const JOINED_MS = 12_000;
  */
 export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
-  const plan = { ...drawWithSize(seed), ...(refusal && { refusal }) };
+  const plan = { ...drawWithLife(seed), ...(refusal && { refusal }) };
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
+}
+
+/** One run in twelve follows the life of a workload. In one of ten others the dataset is a queue that is often empty. */
+function drawWithLife(seed: number): Plan {
+  const random = new Random(seed, 91);
+  if (random.chance(1 / 12)) {
+    const guarded = random.chance(0.5) ? { downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } : {};
+    return { seed, ...drawLifeSituation(random, { ...drawShape(random), ...guarded }) };
+  }
+  const plan = drawWithSize(seed);
+  // The models of a large dataset and of the archive need keys that only accumulate.
+  const mayBeQueue = plan.shape.size === undefined && plan.shape.archive !== true;
+  return mayBeQueue && random.chance(1 / 10) ? { ...plan, shape: { ...plan.shape, queue: "often empty" } } : plan;
 }
 
 /** In one run of four the dataset is large enough to take time. Some more runs have a situation that needs a large one. */

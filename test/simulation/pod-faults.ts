@@ -1,7 +1,8 @@
-/** The faults of pods and nodes: a frozen or busy Redis, deletions, power failures and roll-outs. */
+/** The faults of pods and nodes: a frozen or busy Redis, deletions, power failures, scaling and roll-outs. */
 import { OUT_OF_SERVICE } from "../../model/nodes.ts";
 import { isReady } from "./cluster/membership.ts";
 import type { SimPod } from "./cluster/pod.ts";
+import type { Workload } from "./cluster/workload.ts";
 import type { Fault } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
 import type { Partitions } from "./partitions.ts";
@@ -10,6 +11,7 @@ import type { Host, World } from "./world/world.ts";
 /** From the loss of a node to the deletion of its pods. Kubernetes takes minutes, in which nothing else happens. */
 const EVICTION_MS = 12_000;
 const KUBELET_BACK_MS = 5000;
+const CROWDED_MS = 6000;
 
 function isServing(pod: SimPod): boolean {
   const { ending, redis } = pod;
@@ -83,18 +85,31 @@ export class PodFaults {
     const [workload] = this.#group.workloads;
     if (workload === undefined || workload.replicas === 0) return;
     const { replicas } = workload;
-    workload.replicas = 0;
-    const scaleUp = (): void => {
-      this.#world.log("FAULT", `scales to ${replicas} again`);
-      workload.replicas = replicas;
+    workload.endsInOrder = order === "OrderedReady";
+    workload.scale(0);
+    const awaitEnd = (): void => {
+      if (workload.living.length === 0) this.#world.schedule(ms, () => workload.scale(replicas));
+      else this.#world.schedule(300, awaitEnd);
     };
-    const next = (): void => {
-      const remaining = workload.living.toSorted((a, b) => b.name.localeCompare(a.name));
-      for (const pod of order === "Parallel" ? remaining : remaining.slice(0, 1)) pod.deleteGracefully();
-      if (remaining.length === 0) this.#world.schedule(ms, scaleUp);
-      else this.#world.schedule(300, next);
-    };
-    next();
+    awaitEnd();
+  }
+
+  /** Deletes the pod while the nodes beside the master's are full, so that its replacement shares that node. */
+  crowd(pod: SimPod | undefined): void {
+    const { nodes, master, cordoned } = this.#group;
+    const full = nodes.filter((host) => host !== master?.host && !cordoned.has(host));
+    for (const host of full) cordoned.add(host);
+    pod?.deleteGracefully();
+    this.#whenOver(CROWDED_MS, () => {
+      for (const host of full) cordoned.delete(host);
+    });
+  }
+
+  refusePods(ms: number): void {
+    for (const workload of this.#group.workloads) {
+      workload.refusePods(true);
+      this.#whenOver(ms, () => workload.refusePods(false));
+    }
   }
 
   /** Simulates `kubectl delete pod --force`. */
@@ -162,20 +177,42 @@ export class PodFaults {
    * master or a connected replica. With a large dataset, waits for their readiness too. Separate sentinel pods are not replaced.
    */
   rollout(): void {
-    const workloads = this.#group.workloads.filter(({ part }) => part.redis);
-    for (const workload of workloads) workload.revision = `rev-${workload.revision.length + Math.floor(this.#world.now)}`;
-    const old = this.#group.pods.filter(({ ending }) => !ending);
-    const next = (): void => {
-      const pod = old.shift();
-      if (pod === undefined) return;
-      pod.deleteGracefully();
-      const wait = (): void => {
-        const whole = workloads.every(({ living, replicas }) => living.length === replicas && living.every(isServing));
-        if (pod.gone && whole) next();
-        else this.#world.schedule(300, wait);
-      };
-      this.#world.schedule(300, wait);
-    };
-    next();
+    this.#replaceNext(this.#revise("new"));
+  }
+
+  /** Simulates `kubectl rollout undo`. The pod that is being replaced comes first, as in the roll-out itself. */
+  undoRollout(): void {
+    const old = this.#revise("former");
+    this.#whenServing(undefined, () => this.#replaceNext(old));
+  }
+
+  /** Changes the templates, and returns the pods to replace. */
+  #revise(to: "new" | "former"): SimPod[] {
+    for (const workload of this.#redisWorkloads) workload.revise(to);
+    return this.#group.pods.filter((pod) => !pod.ending && this.#isOutdated(pod));
+  }
+
+  #replaceNext(old: readonly SimPod[]): void {
+    // After an undo, the remaining pods of the roll-out have the right template again.
+    const [pod, ...rest] = old.filter((one) => this.#isOutdated(one));
+    if (pod === undefined) return;
+    pod.deleteGracefully();
+    this.#whenServing(pod, () => this.#replaceNext(rest));
+  }
+
+  #whenServing(deleted: SimPod | undefined, then: () => void): void {
+    this.#world.schedule(300, () => {
+      const isWhole = this.#redisWorkloads.every(({ living, replicas }) => living.length === replicas && living.every(isServing));
+      if (deleted?.gone !== false && isWhole) then();
+      else this.#whenServing(deleted, then);
+    });
+  }
+
+  #isOutdated(pod: SimPod): boolean {
+    return this.#redisWorkloads.some(({ pods, revision }) => pods.includes(pod) && pod.revision !== revision);
+  }
+
+  get #redisWorkloads(): Workload[] {
+    return this.#group.workloads.filter(({ part }) => part.redis);
   }
 }

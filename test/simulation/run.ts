@@ -203,9 +203,10 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   }
   const master = group.running.find(({ isMaster }) => isMaster);
   if (master === undefined) return verdict("INV3", "no master");
-  const all = new Map(group.writers.flatMap(({ acknowledged }) => [...acknowledged]));
+  const written = new Map(group.writers.flatMap(({ acknowledged }) => [...acknowledged]));
+  const all = group.ledger.noticeable(written, master.head);
   const { lost, passedOver, wrong } = group.ledger.judge(all, master.head);
-  world.log("GROUP", `is well again; ${all.size} writes acknowledged, ${lost} lost`);
+  world.log("GROUP", `is well again; ${written.size} writes acknowledged, ${lost} lost`);
   const missing = laws.data.comparedWithPlainRedis(all, master.head);
   if (missing !== undefined) return verdict("INV4", missing, lost, passedOver);
   return wrong.length > 0

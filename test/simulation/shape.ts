@@ -41,6 +41,10 @@ export interface Shape {
   readonly graceS?: number;
   /** the group has `durability: replicated`; default: false */
   readonly replicated?: boolean;
+  /** the clients also delete keys, so that the dataset grows slowly or is often empty; default: they only add keys */
+  readonly queue?: "grows" | "often empty";
+  /** a StatefulSet has `podManagementPolicy: OrderedReady`; default: Parallel */
+  readonly ordered?: boolean;
 }
 
 export const graceOf = ({ graceS = 30 }: Shape): number => graceS;

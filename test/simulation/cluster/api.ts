@@ -13,6 +13,7 @@ export interface Meta {
   namespace?: string;
   uid: string;
   resourceVersion: string;
+  generation?: number;
   labels?: Record<string, string>;
   annotations?: Record<string, string>;
   creationTimestamp?: string;
@@ -64,6 +65,8 @@ export class ApiServer {
   slowMs = 0;
   /** delay of the handlers' watches, in ms */
   staleMs = 0;
+  /** Answers whether the disruption budgets allow the eviction of this pod. If so, deletes the pod, unless it is a dry run. */
+  evict: (pod: string, isDryRun: boolean) => boolean = () => false;
   /** the stored objects, indexed by resource (such as "pods") and then by NAMESPACE/NAME */
   readonly #things = new Map<string, Map<string, Thing>>();
   readonly #watchers = new Set<Watcher>();
@@ -117,6 +120,14 @@ export class ApiServer {
     this.#notify(plural, known, undefined, last);
   }
 
+  /** Changes `spec.replicas` of a workload. Like every change of the spec, that begins a new generation. */
+  scale(plural: string, workload: Thing, replicas: number): Thing {
+    const { metadata, spec } = workload;
+    if (spec?.replicas === replicas) return workload;
+    const generation = (metadata.generation ?? 0) + 1;
+    return this.put(plural, { ...workload, metadata: { ...metadata, generation }, spec: { ...spec, replicas } });
+  }
+
   removedSince(plural: string, version: number): Thing[] {
     return this.#removed.flatMap((one) =>
       one.plural === plural && Number(one.thing.metadata.resourceVersion) > version ? [one.thing] : [],
@@ -166,6 +177,8 @@ export class ApiServer {
     const { plural, namespace, name, sub } = parts(call.path);
     if (call.method === "GET")
       return name === undefined ? this.#listing(plural, namespace, call.query) : this.#one(plural, namespace, name);
+    if (sub === "eviction") return this.#evict(this.#one(plural, namespace, name ?? ""), call.body as Json);
+    if (sub === "scale") return this.#patchScale(plural, this.#one(plural, namespace, name ?? ""), call.body as Json);
     if (call.method === "POST") return this.#create(plural, namespace, call.body as Thing);
     if (name === undefined) throw failure(405, "MethodNotAllowed", call.path);
     if (plural === "pods" && sub !== "status") throw failure(403, "Forbidden", `cannot ${call.method} resource "pods"`);
@@ -174,6 +187,20 @@ export class ApiServer {
       return this.#jsonPatch(plural, namespace, name, call.body as Operation[]);
     if (call.method === "PATCH") return this.#patch(plural, namespace, name, call.body as Json);
     throw failure(405, "MethodNotAllowed", call.method);
+  }
+
+  #evict(pod: Thing, eviction: Json): unknown {
+    const { preconditions, dryRun } = (eviction.deleteOptions ?? {}) as { preconditions?: Json; dryRun?: string[] };
+    this.#check(pod, preconditions);
+    if (!this.evict(pod.metadata.name, dryRun !== undefined))
+      throw failure(429, "TooManyRequests", "Cannot evict pod as it would violate the pod's disruption budget.");
+    return { kind: "Status", status: "Success" };
+  }
+
+  #patchScale(plural: string, workload: Thing, patch: Json): unknown {
+    this.#check(workload, patch.metadata as Json | undefined);
+    const { metadata, spec } = this.scale(plural, workload, Number((patch.spec as Json).replicas));
+    return { kind: "Scale", metadata, spec: { replicas: spec?.replicas } };
   }
 
   #one(plural: string, namespace: string, name: string): Thing {
@@ -271,18 +298,26 @@ export function merge(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/**
- * Returns a filter for a query. Supports labelSelector (`!key`, `key`, `key=value`) and fieldSelector (metadata.name).
- */
+/** Returns a filter for the labelSelector and the fieldSelector of a query. */
 export function selector(query: URLSearchParams): (thing: Thing) => boolean {
-  const labels = (query.get("labelSelector") ?? "").split(",").filter((one) => one !== "");
-  const name = /^metadata\.name=(.+)$/.exec(query.get("fieldSelector") ?? "")?.[1];
-  return ({ metadata }) =>
-    (name === undefined || metadata.name === name) &&
-    labels.every((one) => {
-      if (one.startsWith("!")) return metadata.labels?.[one.slice(1)] === undefined;
-      const [key = "", value] = one.split("=");
-      const has = metadata.labels?.[key];
-      return value === undefined ? has !== undefined : has === value;
-    });
+  // The commas within the parentheses of a set separate no requirements.
+  const requirements = (name: string): string[] => (query.get(name) ?? "").split(/,(?![^(]*\))/).filter((one) => one !== "");
+  const filters = [
+    ...requirements("labelSelector").map((one) => filterOf(one, ({ metadata }, key) => metadata.labels?.[key])),
+    ...requirements("fieldSelector").map((one) => filterOf(one, fieldAt)),
+  ];
+  return (thing) => filters.every((matches) => matches(thing));
+}
+
+const fieldAt = (thing: Thing, path: string): unknown =>
+  path.split(".").reduce<unknown>((object, key) => (object as Json | undefined)?.[key], thing);
+
+/** Supports `key`, `!key`, `key=value`, `key!=value`, `key in (a,b)` and `key notin (a,b)`. */
+function filterOf(requirement: string, read: (thing: Thing, key: string) => unknown): (thing: Thing) => boolean {
+  const [, not, key = "", operator, list = ""] = /^(!?)([^!= ]+)(?:(!=|=| in | notin )\(?([^)]*)\)?)?$/.exec(requirement) ?? [];
+  if (key === "") throw new Error(`not simulated: the selector ${requirement}`);
+  if (operator === undefined) return (thing) => (read(thing, key) === undefined) === (not === "!");
+  const values: readonly unknown[] = list.split(",");
+  const isWanted = operator === "=" || operator === " in ";
+  return (thing) => values.includes(read(thing, key)) === isWanted;
 }

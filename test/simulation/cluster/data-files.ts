@@ -14,7 +14,7 @@ export function describeFiles({ kind, modifiedAt }: Disk): string {
 /** Models choose_data and snapshot_to_aof: a newer snapshot becomes the base of the append-only file. */
 export function chooseData(disk: Disk): void {
   const { copy } = disk;
-  if (copy === undefined || (disk.head.keys > 0 && disk.modifiedAt + LATER_MS >= copy.beganAt)) return;
+  if (copy === undefined || (disk.head.writes > 0 && disk.modifiedAt + LATER_MS >= copy.beganAt)) return;
   disk.head = copy.head;
   disk.modifiedAt = copy.beganAt;
 }

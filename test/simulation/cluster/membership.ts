@@ -1,18 +1,14 @@
 /**
  * Simulates a user who enables redis-ha on a Deployment ("join") and may disable it again ("leave"), as in
  * docs/adoption.md. The Deployment starts with one plain Redis, that is, a Redis without redis-ha. Each roll-out
- * creates the new pod before it deletes the old pod.
+ * creates the new pod before it deletes the old pod. After a join, the handlers scale the Deployment.
  */
-import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../../model/names.ts";
+import { IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { JsonObject } from "../../../webhook/json.ts";
-import { whyPodStays } from "../../../webhook/keep-last-pod.ts";
-import type { ReviewRequest } from "../../../webhook/review.ts";
 import type { World } from "../world/world.ts";
 import type { ApiServer, Json } from "./api.ts";
 import { NAMESPACE } from "./controllers.ts";
 import type { SimPod } from "./pod.ts";
-import { CLUSTER } from "./pod-object.ts";
 import type { Workload } from "./workload.ts";
 
 const LOOK_MS = 300;
@@ -51,7 +47,7 @@ export class Membership {
     const { workload, world } = this.#options;
     if (!this.complete) return;
     this.complete = false;
-    workload.replicas = 1;
+    workload.scale(1);
     const [kept, ...others] = this.#pods(false).sort(() => world.random.next() - 0.5);
     for (const pod of others) pod.deleteGracefully();
     this.#when(
@@ -67,16 +63,16 @@ export class Membership {
    */
   #stay(): void {
     const { workload, replicas } = this.#options;
-    workload.replicas = replicas;
+    workload.scale(replicas);
     this.complete = true;
   }
 
   #becomePlain(ms: number): void {
     const { workload, world } = this.#options;
-    this.#annotate({});
+    workload.leave();
     workload.plainReplicas = 1;
     this.#when(
-      () => this.#pods(true).some(isReady) && !this.#pods(false).some((pod) => this.#isKeptByWebhook(pod)),
+      () => this.#pods(true).some(isReady) && !this.#pods(false).some((pod) => workload.isKeptByWebhook(pod)),
       () => {
         workload.replicas = 0;
         for (const pod of this.#pods(false)) pod.deleteGracefully();
@@ -89,20 +85,12 @@ export class Membership {
     );
   }
 
-  /** Whether the webhook refuses the ReplicaSet's deletion of this pod. A webhook that does not answer refuses nothing. */
-  #isKeptByWebhook({ object }: SimPod): boolean {
-    const { api, admitted } = this.#options;
-    const request = { oldObject: object, namespace: NAMESPACE } as unknown as ReviewRequest;
-    const deployment = { ...api.get("deployments", NAMESPACE, CLUSTER), kind: "Deployment" } as unknown as JsonObject;
-    return admitted() && whyPodStays(request, deployment) !== undefined;
-  }
-
   #join(): void {
-    const { workload } = this.#options;
+    const { workload, replicas } = this.#options;
     this.#when(
       () => this.#options.admitted(),
       () => {
-        this.#annotate({ [ANNOTATION.cluster]: CLUSTER });
+        workload.join(replicas);
         workload.replicas = 1;
         this.#rollOut();
       },
@@ -120,9 +108,8 @@ export class Membership {
           pod.deleteGracefully();
         }
         this.#when(
-          () => this.#pods(true).length === 0,
+          () => this.#pods(true).length === 0 && workload.replicas === replicas,
           () => {
-            workload.replicas = replicas;
             this.complete = true;
           },
         );
@@ -170,13 +157,6 @@ export class Membership {
   get #selector(): Readonly<Record<string, string>> {
     const { api, service } = this.#options;
     return (api.get("services", NAMESPACE, service)?.spec?.selector as Record<string, string> | undefined) ?? {};
-  }
-
-  #annotate(annotations: Record<string, string>): void {
-    const { api } = this.#options;
-    const deployment = api.get("deployments", NAMESPACE, CLUSTER);
-    if (deployment === undefined) return;
-    api.put("deployments", { ...deployment, spec: { ...deployment.spec, template: { metadata: { annotations } } } });
   }
 }
 

@@ -18,10 +18,10 @@ const REPLICAS = 3;
 const DELETIONS = { count: 2, fromMs: 5000, toMs: 20_000 } as const;
 
 export class Neighbour {
-  readonly #workload: Workload;
+  readonly workload: Workload;
 
   /** @param shared the environment of the first group's pods */
-  constructor(shared: PodWorld, nodes: Pick<WorkloadOptions, "hosts" | "usable">) {
+  constructor(shared: PodWorld, nodes: Pick<WorkloadOptions, "hosts" | "usable" | "admitted">) {
     const { api, world } = shared;
     const data = { [SECRET_KEY]: Buffer.from(PASSWORD).toString("base64") };
     api.put("secrets", { metadata: { name: secretName(NAME), namespace: NAMESPACE }, data });
@@ -36,7 +36,7 @@ export class Neighbour {
       ending: ignore,
     };
     const part = { redis: true, sentinel: true, role: undefined };
-    this.#workload = new Workload(own, { ...nodes, name: NAME, part, replicas: REPLICAS, stateful: false });
+    this.workload = new Workload(own, { ...nodes, name: NAME, part, replicas: REPLICAS, stateful: false });
     for (let count = 0; count < DELETIONS.count; count += 1) {
       const at = world.random.between(DELETIONS.fromMs, DELETIONS.toMs);
       world.schedule(at, () => world.random.pick(this.pods).deleteGracefully());
@@ -44,7 +44,7 @@ export class Neighbour {
   }
 
   get pods(): SimPod[] {
-    return this.#workload.living;
+    return this.workload.living;
   }
 
   /** Returns the reason why this group is unhealthy, or undefined if the group is healthy. */

@@ -13,6 +13,7 @@ import {
 } from "../../../model/names.ts";
 import type { Meta, Thing } from "./api.ts";
 import { NAMESPACE } from "./controllers.ts";
+import type { Ownership } from "./workload-objects.ts";
 
 export const CLUSTER = "cache";
 
@@ -47,18 +48,16 @@ export function podObject(made: {
   readonly uid: string;
   readonly instance: string;
   readonly node: string;
-  readonly revision: string;
   readonly claim: string | undefined;
   readonly part: Part;
   readonly settings: PodSettings;
-  /** the pod's labels and owner references; set only if the workload runs without redis-ha for part of the run */
-  readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
+  readonly ownership: Ownership;
 }): Omit<Thing, "metadata"> & { metadata: Omit<Meta, "resourceVersion"> } {
-  const { claim, part, settings, workload = {} } = made;
+  const { claim, part, settings, ownership } = made;
   const resources = settings.limitMiB === undefined ? {} : { resources: { limits: { memory: `${settings.limitMiB}Mi` } } };
   if (part.plain === true)
     return {
-      metadata: { name: made.name, namespace: NAMESPACE, uid: made.uid, ...workload },
+      metadata: { name: made.name, namespace: NAMESPACE, uid: made.uid, ...ownership },
       spec: { nodeName: made.node, containers: [{ name: "redis", ports: [{ containerPort: REDIS_PORT }], ...resources }] },
       status: { phase: "Pending", conditions: [] },
     };
@@ -76,14 +75,13 @@ export function podObject(made: {
       name: made.name,
       namespace: NAMESPACE,
       uid: made.uid,
-      ...workload,
+      ...ownership,
       labels: {
-        ...workload.labels,
+        ...ownership.labels,
         [LABEL.cluster]: settings.cluster,
         [LABEL.instance]: made.instance,
         ...(part.redis ? { [LABEL.redis]: "true" } : {}),
         ...(part.sentinel ? { [LABEL.sentinel]: "true" } : {}),
-        "pod-template-hash": made.revision,
       },
       annotations: {
         [ANNOTATION.cluster]: settings.cluster,

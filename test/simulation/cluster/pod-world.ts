@@ -5,7 +5,7 @@ import type { RedisServer } from "../servers/redis.ts";
 import type { Size } from "../servers/size.ts";
 import type { Network, Site } from "../world/network.ts";
 import type { Host, World } from "../world/world.ts";
-import type { ApiServer, Meta, Thing } from "./api.ts";
+import type { ApiServer, Thing } from "./api.ts";
 import type { Part, PodSettings } from "./pod-object.ts";
 
 /** the first password of the group */
@@ -36,8 +36,6 @@ export interface PodWorld {
   readonly api: ApiServer;
   readonly store: SimStore;
   readonly settings: PodSettings;
-  /** the pods' labels and owner references; set only in runs in which the workload can leave the group */
-  readonly workload?: Pick<Meta, "labels" | "ownerReferences"> | undefined;
   /** the password in the Secret now; a container gets it when it starts */
   password(): string;
   /** the size of the dataset now; undefined: it is too small to take time or memory */

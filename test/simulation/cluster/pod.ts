@@ -12,6 +12,7 @@ import { type Part, podObject } from "./pod-object.ts";
 import { StatusReporter } from "./pod-status.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";
 import { preStop } from "./prestop.ts";
+import type { Ownership } from "./workload-objects.ts";
 
 /** The kubelet leaves a container this many ms after SIGTERM, even if the preStop hook has used up the grace period. */
 const LEAST_GRACE_MS = 2000;
@@ -25,6 +26,7 @@ export class SimPod implements PodState {
   readonly hasClaim: boolean;
   readonly instance: string;
   readonly part: Part;
+  readonly revision: string;
   /** true: a roll-out deletes this pod because another pod has taken over */
   replaced = false;
   site: Site | undefined;
@@ -38,15 +40,16 @@ export class SimPod implements PodState {
 
   constructor(
     shared: PodWorld,
-    made: { name: string; host: Host; disk: Disk; part: Part; revision: string; claim: string | undefined },
+    made: { name: string; host: Host; disk: Disk; part: Part; revision: string; claim: string | undefined; ownership: Ownership },
   ) {
-    const { name, host, disk, part, revision, claim } = made;
+    const { name, host, disk, part, revision, claim, ownership } = made;
     this.#shared = shared;
     this.name = name;
     this.host = host;
     this.disk = disk;
     this.hasClaim = claim !== undefined;
     this.part = part;
+    this.revision = revision;
     this.uid = `uid-${name}-${shared.world.random.hex(4)}`;
     this.instance = shared.world.random.hex(8);
     this.#reporter = new StatusReporter(shared, this);
@@ -60,7 +63,7 @@ export class SimPod implements PodState {
         this.killRedis();
       },
     });
-    this.#create(revision, claim);
+    this.#create(claim, ownership);
   }
 
   get redis(): RedisServer | undefined {
@@ -84,13 +87,13 @@ export class SimPod implements PodState {
     return found?.metadata.uid === this.uid ? found : undefined;
   }
 
-  #create(revision: string, claim: string | undefined): void {
-    const { api, world, settings, workload } = this.#shared;
+  #create(claim: string | undefined, ownership: Ownership): void {
+    const { api, world, settings } = this.#shared;
     const { name, uid, instance, host, part } = this;
     const limitMiB = this.#shared.size()?.memory?.limitMiB ?? settings.limitMiB;
     api.put(
       "pods",
-      podObject({ name, uid, instance, node: host.name, revision, claim, part, settings: { ...settings, limitMiB }, workload }),
+      podObject({ name, uid, instance, node: host.name, claim, part, settings: { ...settings, limitMiB }, ownership }),
     );
     world.schedule(200 + world.random.next() * 1800, () => this.#start());
   }

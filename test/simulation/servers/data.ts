@@ -11,7 +11,11 @@ export interface Entry {
   readonly write: string | undefined;
   /** set if the server became a master here */
   readonly promotion: Promotion | undefined;
-  /** number of writes so far */
+  /** if the write is a deletion: the keys that it has removed. A key has the name of the write that added it */
+  readonly deleted: readonly string[] | undefined;
+  /** number of writes so far, including deletions */
+  readonly writes: number;
+  /** number of keys in the dataset */
   readonly keys: number;
 }
 
@@ -20,20 +24,37 @@ export interface Promotion {
   readonly at: number;
 }
 
-export const EMPTY: Entry = { before: undefined, offset: 0, write: undefined, promotion: undefined, keys: 0 };
+export const EMPTY: Entry = {
+  before: undefined,
+  offset: 0,
+  write: undefined,
+  promotion: undefined,
+  deleted: undefined,
+  writes: 0,
+  keys: 0,
+};
 
-export function append(before: Entry, bytes: number, write?: string): Entry {
-  const keys = before.keys + (write === undefined ? 0 : 1);
-  return { before, offset: before.offset + bytes, write, promotion: undefined, keys };
+export function append(before: Entry, bytes: number, write?: string, deleted?: readonly string[]): Entry {
+  const added = write === undefined ? 0 : 1;
+  const keys = before.keys + (deleted === undefined ? added : -deleted.length);
+  return { before, offset: before.offset + bytes, write, promotion: undefined, deleted, writes: before.writes + added, keys };
 }
 
 export function promoted(before: Entry, promotion: Promotion): Entry {
-  return { before, offset: before.offset, write: undefined, promotion, keys: before.keys };
+  return { ...append(before, 0), promotion };
 }
 
 /** The same data with another offset, as after a restart from an append-only file. */
 export function recounted(before: Entry, offset: number): Entry {
-  return { before, offset, write: undefined, promotion: undefined, keys: before.keys };
+  return { ...append(before, 0), offset };
+}
+
+/** The keys of a dataset, the oldest first. Deletions take the oldest keys, so these are the last ones that were added. */
+export function keysOf(head: Entry): string[] {
+  const keys: string[] = [];
+  for (let at: Entry | undefined = head; at !== undefined && keys.length < head.keys; at = at.before)
+    if (at.write !== undefined && at.deleted === undefined) keys.push(at.write);
+  return keys.reverse();
 }
 
 /**

@@ -13,6 +13,8 @@ export interface FileOwner {
   /** when the server applied its last write, by its clock, in ms since 1970 */
   readonly changedAt: number;
   readonly loading: boolean;
+  readonly isMaster: boolean;
+  readonly backlogFrom: number | undefined;
   readonly size: Size | undefined;
   readonly durations: Durations;
   readonly children: Children;
@@ -27,8 +29,8 @@ export class Files {
   aof: "on" | "off" | "unfinished";
   /** how many rewrites have begun */
   rewrites = 0;
-  /** the number of keys at the last save, or at the start */
-  savedKeys: number;
+  /** the number of writes at the last save, or at the start */
+  savedWrites: number;
   /** The server has started without the data of its files. It leaves them alone until it has received a copy. */
   isDeferred: boolean;
 
@@ -36,13 +38,15 @@ export class Files {
     this.isDeferred = isDeferred;
     this.#server = server;
     this.aof = server.disk.kind === "aof" ? "on" : "off";
-    this.savedKeys = isDeferred ? 0 : server.disk.head.keys;
+    this.savedWrites = isDeferred ? 0 : server.disk.head.writes;
   }
 
   /** Writes the snapshot of a SAVE or of a normal shutdown. The caller has let the time pass. */
   save(): void {
-    const { disk, loading, head, replid, proc, durations } = this.#server;
-    if (disk.kind === "rdb" && !loading) this.#write(proc.wallMs - durations.saveMs, head, replid);
+    const { disk, loading, head, replid, proc, durations, isMaster, backlogFrom } = this.#server;
+    // A master that has had no replica has no backlog, and saves no replication ID (rdbPopulateSaveInfo).
+    const savedId = isMaster && backlogFrom === undefined ? "" : replid;
+    if (disk.kind === "rdb" && !loading) this.#write(proc.wallMs - durations.saveMs, head, savedId);
   }
 
   /** BGSAVE */
@@ -111,17 +115,17 @@ export class Files {
   }
 
   /**
-   * Writes new keys to the append-only file. The file's mtime becomes the time of the last write command. Real Redis
+   * Adds new writes to the append-only file. The file's mtime becomes the time of the last write command. Real Redis
    * behaves alike: an fsync, restart, ping or Sentinel hello leaves the mtime unchanged (test/boot/data.test.ts).
    */
   append(): void {
     const { disk, loading, head, changedAt } = this.#server;
-    if (this.aof === "on" && !loading && head.keys !== disk.head.keys) this.#write(changedAt);
+    if (this.aof === "on" && !loading && head.writes !== disk.head.writes) this.#write(changedAt);
   }
 
   #write(modifiedAt = this.#server.proc.wallMs, head = this.#server.head, replid = this.#server.replid): void {
     if (this.isDeferred) return;
     Object.assign(this.#server.disk, { head, replid, modifiedAt });
-    this.savedKeys = head.keys;
+    this.savedWrites = head.writes;
   }
 }

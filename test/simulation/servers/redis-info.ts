@@ -37,7 +37,7 @@ function linesOfSize(server: RedisProcess, loadedPart: () => number): string[] {
     `current_cow_size:${children.duplicatedBytes}`,
     // One key stands for many, so the model counts one for each ms.
     `current_save_keys_processed:${Math.floor(children.runningMs)}`,
-    `rdb_changes_since_last_save:${Math.max(0, head.keys - files.savedKeys) * (size?.memory?.changesPerWrite ?? 1)}`,
+    `rdb_changes_since_last_save:${Math.max(0, head.writes - files.savedWrites) * (size?.memory?.changesPerWrite ?? 1)}`,
     `rdb_bgsave_in_progress:${isSaving ? 1 : 0}`,
     `rdb_current_bgsave_time_sec:${isSaving ? Math.floor(children.runningMs / 1000) : -1}`,
     "rdb_last_bgsave_status:ok",

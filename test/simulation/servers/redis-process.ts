@@ -126,7 +126,7 @@ export abstract class RedisProcess extends Server {
   }
 
   set head(next: Entry) {
-    if (next.keys !== this.#head.keys) this.changedAt = this.proc.wallMs;
+    if (next.writes !== this.#head.writes) this.changedAt = this.proc.wallMs;
     this.#head = next;
   }
 
@@ -182,8 +182,8 @@ export abstract class RedisProcess extends Server {
   }
 
   /** Appends to the replication stream. */
-  feed(bytes: number, write?: string): void {
-    this.head = append(this.head, bytes, write);
+  feed(bytes: number, write?: string, deleted?: readonly string[]): void {
+    this.head = append(this.head, bytes, write, deleted);
     this.backlogFrom ??= this.followers.count > 0 ? this.head.offset : undefined;
     this.followers.feed();
   }

@@ -3,7 +3,7 @@
  * state. Names in comments, such as processCommand, refer to the Redis source. Behaviour without a reference was
  * observed on real servers. test/conformance compares this model with real servers.
  */
-import { promoted } from "./data.ts";
+import { keysOf, promoted } from "./data.ts";
 import { error } from "./protocol.ts";
 import { info, role } from "./redis-info.ts";
 import { RedisProcess } from "./redis-process.ts";
@@ -24,7 +24,10 @@ export class RedisServer extends RedisProcess {
     const name = (command[0] ?? "").toUpperCase();
     switch (name) {
       case "SET":
-        return this.#set(command[1] ?? "");
+        return this.#write(command[1] ?? "");
+      // It stands for the commands that take jobs from a queue, such as LPOP with a count.
+      case "DELETE-OLDEST":
+        return this.#write(command[1] ?? "", keysOf(this.head).slice(0, Number(command[2])));
       case "PING":
         return this.isLoading
           ? error(LOADING)
@@ -63,16 +66,18 @@ export class RedisServer extends RedisProcess {
     }
   }
 
-  #set(write: string): unknown {
+  /** Adds the key `write`, or removes the keys `deleted`. */
+  #write(write: string, deleted?: readonly string[]): unknown {
     if (!this.isMaster) return error("READONLY You can't write against a read only replica.");
     if (this.loading) return error(LOADING);
     if (!this.followers.enough) return error("NOREPLICAS Not enough good replicas to write.");
     // A write during the pause waits, and so do all later commands of that client.
     if (this.paused) return LATER;
-    this.feed(WRITE_BYTES, write);
+    if (deleted?.length === 0) return 0;
+    this.feed(WRITE_BYTES, write, deleted);
     this.lastWriteAt = this.proc.world.now;
     this.onWrite(write, this.head);
-    return "OK";
+    return deleted?.length ?? "OK";
   }
 
   saveInBackground(): unknown {
