@@ -20,6 +20,11 @@ export interface BootReport {
   readonly defaultUser: DefaultUser;
   /** true: the data files contain keys. If the server has no keys after its start, it did not load the files. */
   readonly holdsKeys: boolean;
+  /**
+   * The server has loaded an append-only file that was written to or rewritten after its creation. If it has no keys,
+   * then its master had none either. Older boot scripts omit this field.
+   */
+  readonly isAofUsed?: true;
   /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
   readonly configuration: string | undefined;
   /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
@@ -56,7 +61,7 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
- * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [repaired=yes] [deferred=yes]`,
+ * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]`,
  * with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
@@ -92,6 +97,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("min-replicas") ? { minReplicas: numbers(field.get("min-replicas"))[0] } : {}),
     ...(field.has("maxmemory") && { maxmemory: redisBytes(field.get("maxmemory") ?? "") }),
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
+    ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
     ...(field.get("lazy-flush") === "yes" && { lazyFlush: true }),

@@ -141,13 +141,15 @@ aof_files() {
 }
 
 # examine_aof: sets `aof_parts` to its files, `aof_time` to the age of its data, and `in_aof` to data, nothing or damaged.
+# Sets `aof_used` to yes if it has more than the first base, which a server creates even if it never gets any data.
 examine_aof() {
   aof_parts=$(aof_files) || die "refused: cannot read $aof_dir/$aof.manifest as user $(id -u). No file was changed"
-  in_aof=nothing aof_time=0
+  in_aof=nothing aof_time=0 aof_used=no
   while IFS= read -r name; do
     [ -s "$name" ] || continue
     examine "$name"
     [ "$content" = nothing ] || in_aof=data
+    case $name in *.1.base.*) ;; *) aof_used=yes ;; esac
     case $name in *.base.rdb) changed=$(snapshot_began "$name") ;; esac
     [ "$changed" -le "$aof_time" ] || aof_time=$changed
   done <<END
@@ -167,7 +169,8 @@ wants_aof() {
 }
 
 # find_newest_data: sets `newest` to `aof`, `rdb`, `none`, or `damaged` (an incomplete AOF, which the server refuses). A
-# file with data wins over a file without data. Sets `known_to_have_keys` to yes if the chosen file has keys for sure.
+# file without data wins only if it is the newer one, and the server would load it by itself: clients have then deleted
+# all keys. Sets `known_to_have_keys` to yes if the chosen file has keys for sure.
 # Only a snapshot can prove that, because the last commands of an AOF might delete all keys.
 find_newest_data() {
   examine_aof
@@ -179,8 +182,8 @@ find_newest_data() {
   case $in_aof:$content in
   damaged:*) newest=damaged ;;
   nothing:nothing) newest=none ;;
-  data:nothing) newest=aof ;;
-  nothing:*) newest=rdb ;;
+  data:nothing) if ! wants_aof && is_snapshot_newer; then newest=rdb; else newest=aof; fi ;;
+  nothing:*) if wants_aof && is_empty_aof_newer; then newest=aof; else newest=rdb; fi ;;
   *) if is_snapshot_newer; then newest=rdb; else newest=aof; fi ;;
   esac
   [ "$newest $content" != "rdb keys" ] || known_to_have_keys=yes
@@ -197,14 +200,19 @@ is_snapshot_newer() {
   fi
 }
 
-# data_fields: prints the fields `rdb` and `aof` of the boot report. The handlers take the later of the two times for the
-# age of the data, so a file that the server does not load must not report a later time than the one that it loads.
+# Whether the AOF was rewritten without keys after the examined snapshot. The snapshot's modification time counts, so that
+# an old one which a user has copied into the folder is still loaded.
+is_empty_aof_newer() { [ "$aof_used" = yes ] && [ "$changed" -lt "$aof_time" ]; }
+
+# data_fields: prints the fields `rdb`, `aof` and `aof-used` of the boot report. The handlers take the later of the two times
+# for the age of the data, so a file that the server does not load must not report a later time than the one that it loads.
 data_fields() {
   case $newest in
   aof) [ "$rdb_time" -le "$aof_time" ] || rdb_time=$aof_time ;;
   rdb | damaged) [ "$aof_time" -le "$rdb_time" ] || aof_time=$rdb_time ;;
   esac
   printf 'rdb=%s:%s aof=%s:%s' "$rdb_time" "$(bytes_of "$rdb")" "$aof_time" "$(bytes_of "$dir/$aof" "$aof_dir/$aof".*)"
+  case $aof_used:$newest:${appendonly:-no} in yes:aof:yes | yes:none:yes) printf ' aof-used=yes' ;; esac
 }
 
 # choose_data: makes the server load the newest data, regardless of the user's `appendonly` setting. Sets:

@@ -84,9 +84,15 @@ function adoptFrom(context: Context, source: OutsiderFact, copies: readonly stri
       !wasReplica(facts, { member, redis }, source),
   );
   if (own.length > 0 && facts.pool === "unread") return { actions: [], state: "waiting", stop: true };
-  if (own.length > 0 && plain.keys === 0) return NOTHING;
+  if (own.length > 0 && isUnused(plain)) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
   return withinMemory(context, source, plain, () => copyAndTakeOver(context, source, plain));
+}
+
+/** Whether a plain Redis has no keys, and shows no sign that it ever had any. A queue that is worked off shows one. */
+function isUnused({ keys, copyLoad }: RedisUp): boolean {
+  const { changes = 0, loadedKeys = 0, lastFork } = copyLoad ?? {};
+  return keys === 0 && changes === 0 && loadedKeys === 0 && lastFork === undefined;
 }
 
 /** The steps of an adoption whose source is certain: copy the data, compare the servers, and hand over. */

@@ -18,7 +18,13 @@ import { start } from "./archive/start.ts";
 import { startCandidateOf } from "./archive/start-sources.ts";
 import { awaitedClaim, newestClaim, withoutOldClaims } from "./newest-claim.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
-import { hasUnloadedFiles, isLateWithKeys, rankForRecovery, unloadedFilesMessage } from "./rank-for-recovery.ts";
+import {
+  hasUnloadedFiles,
+  isLateWithData,
+  provesKeysDeleted,
+  rankForRecovery,
+  unloadedFilesMessage,
+} from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
 /**
@@ -40,14 +46,15 @@ export const bootstrap: Policy = (context): Step => {
   const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length > 0)
     return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
-  const late = redisMembers(facts).find(isLateWithKeys);
+  const late = redisMembers(facts).find(isLateWithData);
   if (late !== undefined) return waiting(REASON.WaitingForPods, `${nameOf(late)} has data, and does not answer at the moment`);
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(hasUnloadedFiles);
   if (unread !== undefined) return waiting(REASON.WaitingForPods, unloadedFilesMessage(unread.member.pod.name));
-  if (!dataSomewhere && facts.furtherOutsiders === "unread") return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
+  const mayStartEmpty = !dataSomewhere || up.some((one) => provesKeysDeleted(one, up, undefined));
+  if (mayStartEmpty && facts.furtherOutsiders === "unread") return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Choose again if the claimed pod is empty and another pod has started with data.
-  const isClaimedEmpty = claimed?.redis.keys === 0 && dataSomewhere;
+  const isClaimedEmpty = claimed !== undefined && !hasData(claimed, up) && dataSomewhere;
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
     claim !== undefined && facts.members.some(({ pod }) => pod.uid === claim.uid && !pod.terminating && !pod.ended);
@@ -55,7 +62,7 @@ export const bootstrap: Policy = (context): Step => {
     return waiting(REASON.WaitingForPods, `the chosen first master ${claim.pod} does not answer yet`);
   }
 
-  const masters = up.filter(({ redis }) => redis.role === "master" && (redis.keys > 0 || !dataSomewhere));
+  const masters = up.filter((one) => one.redis.role === "master" && (hasData(one, up) || !dataSomewhere));
   const waitedMs = facts.at - memory.firstSeenAt;
   const awaited = masters.length === 0 && redisUp(facts).length > 0 ? awaitedClaim(facts, up) : undefined;
   if (awaited !== undefined) return waiting(REASON.WaitingForPods, awaited);
@@ -76,13 +83,16 @@ export const bootstrap: Policy = (context): Step => {
   });
 };
 
+const hasData = (one: RedisMember, up: readonly RedisMember[]): boolean =>
+  one.redis.keys > 0 || provesKeysDeleted(one, up, undefined);
+
 /**
  * Chooses the pod with the best data, whatever its configured role. If all pods are empty, chooses by role and age.
  * Returns undefined if no pod qualifies yet, or while a better pod may still start.
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
-  const withData = up.filter(({ redis, member }) => redis.keys > 0 && !member.pod.terminating);
+  const withData = up.filter((one) => hasData(one, up) && !one.member.pod.terminating);
   if (withData.length > 0) {
     // Data without a master record means that the Service was deleted. Wait for the pods that are not up yet, because
     // they may have fresher data.

@@ -9,10 +9,14 @@ import type { Context } from "./policy.ts";
 import {
   fileTime,
   hasLastMastersFiles,
+  hasOnlyFiles,
   hasUnloadedFiles,
+  isEmptied,
   isFurther,
   isLastMaster,
+  isRepaired,
   mayHoldKeys,
+  provesKeysDeleted,
   rankForRecovery,
   unlessReplaced,
   unloadedFilesMessage,
@@ -67,6 +71,27 @@ export function rankOutage(outage: TotalOutage): RankedOutage | undefined {
   };
 }
 
+/**
+ * Returns the last master if its snapshot has no keys and no offset, and is newer than the files of all servers with keys.
+ * A master without replicas saves such a snapshot after clients have deleted all keys. But so does a server that has lost
+ * its files, if it is shut down while it waits for a master.
+ */
+export function perhapsEmptied({ facts, up, record, lastMasters }: RankedOutage): RedisMember | undefined {
+  const promotedAt = Date.parse(record.since);
+  const isClaimNew = facts.claims?.some(({ name, createdAt }) => name === record.volume && createdAt > promotedAt) === true;
+  if (isClaimNew || isHaltedForData(facts)) return undefined;
+  const withKeys = up.filter(({ redis }) => redis.keys > 0);
+  return lastMasters.find((one) => {
+    const hasEmptySnapshot = one.redis.keys === 0 && one.redis.report?.appendonly === false && !one.redis.report.holdsKeys;
+    const isNewest =
+      fileTime(one) > promotedAt && withKeys.every((other) => hasOnlyFiles(other) && fileTime(other) < fileTime(one));
+    return one.member.pod.volume !== undefined && hasEmptySnapshot && isNewest && !isEmptied(one) && !isRepaired(one);
+  });
+}
+
+const isHaltedForData = ({ masterService }: GroupFacts): boolean =>
+  masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
+
 export const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volume ${volume} of the last master ${pod}`;
 
 /**
@@ -74,7 +99,6 @@ export const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volum
  * about the missing data, such as an unreachable server that had keys, or a missing volume.
  */
 function missingDataOf({ facts, up, record }: TotalOutage, { lastMasters, missing }: Servers): string | undefined {
-  const { masterService } = facts;
   const repair = repairableData(facts);
   if (repair !== undefined) return `some files are damaged. ${repair}`;
   const silent = missing.find(mayHoldKeys);
@@ -85,10 +109,10 @@ function missingDataOf({ facts, up, record }: TotalOutage, { lastMasters, missin
   if (lastMasters.some(({ member }) => member.pod.uid === record.uid && member.pod.volume !== undefined)) return undefined;
   // No volume can have data that the servers do not save there. A plain Redis would start empty too.
   if (up.every(({ redis }) => !redis.saves || redis.report?.outsideVolume !== undefined)) return undefined;
-  // If the last master has data files but no keys, the group really was empty. Do not conclude this during a halt: an
+  // If the last master has data files but no keys, the group really was empty. During a halt that needs a proof: an
   // empty server may have written the files since, when it shut down.
-  const isHalted = masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
-  if (!isHalted && lastMasters.some((one) => fileTime(one) > 0)) return undefined;
+  const isHalted = isHaltedForData(facts);
+  if (lastMasters.some((one) => isEmptied(one) || (!isHalted && fileTime(one) > 0))) return undefined;
   const absent = missing.find(({ pod }) => pod.volume !== undefined);
   if (absent !== undefined) return `volume ${absent.pod.volume} of pod ${nameOf(absent)} is not there`;
   const volumes = up.flatMap(({ member }) => member.pod.volume ?? []);
@@ -103,5 +127,6 @@ function missingDataOf({ facts, up, record }: TotalOutage, { lastMasters, missin
  */
 function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
   const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
-  return redisUp(facts).filter((one) => one.member.pod.orphan && one.redis.keys > 0 && !one.redis.loading && hasMore(one));
+  const hasData = (orphan: RedisMember): boolean => orphan.redis.keys > 0 || provesKeysDeleted(orphan, up, record);
+  return redisUp(facts).filter((one) => one.member.pod.orphan && hasData(one) && !one.redis.loading && hasMore(one));
 }

@@ -1,5 +1,5 @@
 /** Finds which of several restarted servers has the freshest data (docs/design/recovery.md). Pure. */
-import type { GroupFacts, MasterRecord, MemberFact } from "../../model/facts.ts";
+import type { GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp } from "../../model/members.ts";
 import { plural } from "../../model/plural.ts";
 import { RECOVERY } from "../../model/timing.ts";
@@ -57,6 +57,46 @@ export function hasUnloadedFiles({ redis }: RedisMember): boolean {
   return redis.report?.holdsKeys === true && redis.keys === 0 && !redis.loading && !copied;
 }
 
+/**
+ * The offset that INFO shows for a replica that cannot continue replication from any master, for example after a start
+ * without a snapshot, or after a failed full sync (replication.c, genRedisInfoString).
+ */
+export const NO_OFFSET = 1;
+
+/**
+ * Whether a server has no keys because its master had none: it has a place in a replication history, or has loaded an
+ * append-only file that was in use. A server that has lost its files, or has never had any, has neither.
+ */
+export function isEmptied(server: RedisMember): boolean {
+  const { keys, loading, offset } = server.redis;
+  if (keys > 0 || loading || hasUnloadedFiles(server) || isRepaired(server)) return false;
+  return offset > NO_OFFSET || hasLoadedUsedAof(server);
+}
+
+const hasLoadedUsedAof = ({ redis: { report } }: RedisMember): boolean => report?.isAofUsed === true && report.deferred !== true;
+
+/** A server that has replicated since its start is ahead of its files. */
+export const hasOnlyFiles = (server: RedisMember): boolean =>
+  fileTime(server) > 0 && server.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+
+/**
+ * Whether some of the servers have keys, and `one` proves that clients have deleted all of them since. An empty master
+ * erases every other copy, so it needs a proof against each of these servers.
+ */
+export function provesKeysDeleted(one: RedisMember, servers: readonly RedisMember[], record: MasterRecord | undefined): boolean {
+  const withKeys = servers.filter(({ redis }) => redis.keys > 0);
+  return withKeys.length > 0 && isEmptied(one) && withKeys.every((other) => wasEmptiedAfter(one, other, record));
+}
+
+function wasEmptiedAfter(emptied: RedisMember, other: RedisMember, record: MasterRecord | undefined): boolean {
+  if (isAheadOf(emptied, other) || hasReplaced(emptied, other)) return true;
+  if (hasReplid(other.redis, emptied.redis.replid) || !hasOnlyFiles(other)) return false;
+  // A restarted server saves its snapshot again when it ends. So the time of a snapshot from an earlier history proves nothing.
+  if (record === undefined || !ofHistory(emptied, record))
+    return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
+  return Math.max(fileTime(emptied), Date.parse(record.since)) > fileTime(other);
+}
+
 /** Says what `hasUnloadedFiles` found, and what a person can do. */
 export const unloadedFilesMessage = (pod: string): string =>
   `pod ${pod} has a data file with keys that its server did not load: see the log of its redis container, then restart the pod`;
@@ -72,8 +112,8 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
   const serversBehind = (one: RedisMember): readonly RedisMember[] =>
     servers.filter((other) => isAheadOf(one, other) || hasReplaced(one, other));
   const grade = (one: RedisMember): readonly number[] => [
-    // Prefer a server that has keys.
-    one.redis.keys > 0 ? 1 : 0,
+    // Prefer a server that has data. An empty dataset is data too, if it is known to be the later one.
+    one.redis.keys > 0 || provesKeysDeleted(one, servers, record) ? 1 : 0,
     // Prefer a master with the recorded replication ID. Its promotion began, but did not finish.
     one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
     // Prefer the last master if it restarted from an append-only file. Its replication ID is new, so its offset cannot
@@ -165,19 +205,22 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
 }
 
 /**
- * Whether an unreachable server had keys when it last answered, and may still have them in memory. Returns false for a
- * terminating pod, so that redis-ha does not wait for that pod.
+ * The last answer of an unreachable server that may still have that data in memory. Returns undefined for a terminating
+ * pod, so that redis-ha does not wait for that pod.
  */
-export const mayHoldKeys = ({ pod, redis }: MemberFact): boolean =>
-  !pod.terminating &&
-  !pod.containerEnded &&
-  redis !== undefined &&
-  redis.state !== "up" &&
-  redis.state !== "refused" &&
-  (redis.last?.keys ?? 0) > 0;
+function answerOfSilent({ pod, redis }: MemberFact): RedisUp | undefined {
+  if (pod.terminating || pod.containerEnded || redis === undefined) return undefined;
+  return redis.state === "up" || redis.state === "refused" ? undefined : redis.last;
+}
+
+/** Whether an unreachable server had keys when it last answered, and may still have them in memory. */
+export const mayHoldKeys = (member: MemberFact): boolean => (answerOfSilent(member)?.keys ?? 0) > 0;
 
 /**
- * Whether a server that had keys has been silent for only a short time (`missedAnswer`). The choice of a master waits
+ * Whether a server that had data has been silent for only a short time (`missedAnswer`). The choice of a master waits
  * for such a server (docs/design/failover.md).
  */
-export const isLateWithKeys = (member: MemberFact): boolean => missedAnswer(member.redis) && mayHoldKeys(member);
+export function isLateWithData(member: MemberFact): boolean {
+  const redis = answerOfSilent(member);
+  return redis !== undefined && missedAnswer(member.redis) && (redis.keys > 0 || isEmptied({ member, redis }));
+}

@@ -30,18 +30,18 @@ import type { Action } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { listed } from "../../model/short.ts";
 import { BOOTSTRAP, RECOVERY } from "../../model/timing.ts";
-import { CHECKS_OUTSIDERS, mayBeOutside } from "./adopt.ts";
+import { CHECKS_OUTSIDERS, hasOwnData, mayBeOutside } from "./adopt.ts";
 import { saying, start } from "./archive/start.ts";
 import { startCandidateOf } from "./archive/start-sources.ts";
 import { awaitedClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { unstartedMessage } from "./other-controllers.ts";
-import { lastVolume, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
+import { lastVolume, perhapsEmptied, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
 import { type Context, halted, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
 import { toChoose } from "./promote-on-request.ts";
 import {
   hasLastMastersFiles,
   hasUnloadedFiles,
-  isLateWithKeys,
+  isLateWithData,
   isRepaired,
   mayHoldKeys,
   unlessReplaced,
@@ -114,6 +114,7 @@ const AFTER_RANKING: readonly Rule<RankedOutage>[] = [
   waitForPods,
   // Nothing more has arrived.
   haltIfDataIsMissing,
+  haltIfPerhapsEmptied,
   waitForIntactFiles,
 ];
 
@@ -191,7 +192,7 @@ function waitForLoad({ up }: TotalOutage): Step | undefined {
 }
 
 function waitForAnswer({ facts }: TotalOutage): Step | undefined {
-  const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithKeys(one));
+  const connecting = redisMembers(facts).filter((one) => one.redis?.state === "unknown" || isLateWithData(one));
   if (connecting.length === 0) return undefined;
   return waiting(REASON.WaitingForPods, `${listed(connecting.map(nameOf))} has not answered yet`);
 }
@@ -264,15 +265,30 @@ function waitForPods({ facts, memory, best, missing, mayWait }: RankedOutage): S
 function haltIfDataIsMissing(ranked: RankedOutage): Step | undefined {
   const { facts, best, up, missing, missingData } = ranked;
   if (missingData === undefined) return undefined;
+  const found = up.some(({ redis }) => redis.keys > 0) ? "the newest data of the pods has no keys" : "no pod has data";
   const haltStep = halted(
     facts,
     REASON.HaltedDataMissing,
-    `no pod has data, and ${missingData}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
+    `${found}, and ${missingData}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
   );
   // A StatefulSet may create the pod with the data only after these pods are Ready.
   const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
   // A restore would overwrite data that is still there, and that may be newer than the archive.
   return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles) ? step : start(ranked, startCandidateOf(facts, best, true), step);
+}
+
+function haltIfPerhapsEmptied(ranked: RankedOutage): Step | undefined {
+  const { facts, best, up } = ranked;
+  const empty = best.redis.keys > 0 && !isRestoreDisputed(facts) ? perhapsEmptied(ranked) : undefined;
+  if (empty === undefined) return undefined;
+  const [last, other] = [empty.member.pod.name, best.member.pod.name];
+  const step = halted(
+    facts,
+    REASON.HaltedSourcesDiffer,
+    `the last master's snapshot on ${last} has no keys, and ${other} has older data with keys. ` +
+      `If clients have deleted these keys, start empty: ${toChoose(facts, last)} ; or to bring them back: ${toChoose(facts, other)}`,
+  );
+  return { ...step, actions: [...step.actions, ...up.flatMap(readyWhileWaiting)] };
 }
 
 /** A StatefulSet could not create its next pod while this one did not start. That pod's files may be intact. */
@@ -283,9 +299,18 @@ function waitForIntactFiles({ facts, memory, best, up }: RankedOutage): Step | u
   return waiting(REASON.WaitingForPods, message, up.flatMap(readyWhileWaiting));
 }
 
+/** Outsiders are searched only in this case, so a wait for that search would not end in another. */
+const outsiderCouldWin = (facts: GroupFacts): boolean =>
+  plainPodIsCurrent(facts) || !redisUp(facts).some(({ redis }) => hasOwnData(facts, redis));
+
 function promoteBest(ranked: RankedOutage): Step {
   const { facts, best, record } = ranked;
-  if (best.redis.keys === 0 && facts.furtherOutsiders === "unread" && mayBeOutside(redisMembers(facts), record))
+  if (
+    best.redis.keys === 0 &&
+    outsiderCouldWin(facts) &&
+    facts.furtherOutsiders === "unread" &&
+    mayBeOutside(redisMembers(facts), record)
+  )
     return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Sentinels that cannot log in would replace the new master. But the data of a terminating pod cannot wait.
   if (facts.loginsPending === true && !best.member.pod.terminating)

@@ -10,7 +10,7 @@ import { listed } from "../../model/short.ts";
 import { contentOf } from "./archive/content.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "./policy.ts";
-import { rankForRecovery } from "./rank-for-recovery.ts";
+import { isEmptied, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
 /** Records which claims run beside the master, and warns of a restored claim that the group would overwrite. */
@@ -116,7 +116,9 @@ export function restoredOf(facts: GroupFacts): Restored | undefined {
 export function isRestoreDisputed(facts: GroupFacts): boolean {
   const restored = restoredOf(facts);
   if (restored === undefined) return false;
-  return restored.server === undefined || restored.ownClaims.length > 0 || (restored.ownServer?.redis.keys ?? 0) > 0;
+  const { server, ownClaims, ownServer } = restored;
+  const hasOwnData = ownServer !== undefined && (ownServer.redis.keys > 0 || isEmptied(ownServer));
+  return server === undefined || ownClaims.length > 0 || hasOwnData;
 }
 
 /** Waits until the servers show what the replaced claims have, and what the group has beside them. */

@@ -21,13 +21,7 @@ import type { Memory } from "../../model/memory.ts";
 import { canFollow } from "../../model/rdb-format.ts";
 import { isEnding } from "../../model/stopping.ts";
 import { FAILOVER } from "../../model/timing.ts";
-import { isAheadOf } from "./rank-for-recovery.ts";
-
-/**
- * The offset that INFO shows for a replica that cannot continue replication from any master, for example after a failed
- * full sync (replication.c, genRedisInfoString).
- */
-const NO_OFFSET = 1;
+import { isAheadOf, NO_OFFSET } from "./rank-for-recovery.ts";
 
 /**
  * The replication ID of the lost master; "" if it is unknown. What this process saw is usually newer than the record,

@@ -33,6 +33,9 @@ async function runOnce(
   for (const command of commands) {
     const reply = await pod.call(...command.split(" "));
     expect(reply[0], command).not.toMatch(/^(ERR|MISCONF|READONLY)/);
+    // Only a later file counts as newer, and the times of files are coarse.
+    if (command === "del a" && commands.includes("bgrewriteaof")) await untilOld(pod);
+    if (command === "bgrewriteaof") await until("the rewrite", () => rewritten(pod));
     if (command === "config set appendonly no") await untilOld(pod);
     if (command === "config set appendonly yes" && !commands.includes(SLOW))
       await until("the first rewrite", () => rewritten(pod));
@@ -68,6 +71,8 @@ interface Case {
   readonly args: readonly string[];
   /** the expected value of the key `a` after the start; undefined if the key must not exist */
   readonly a: string | undefined;
+  /** the expected field of the boot report at the first start; absent: it is not checked */
+  readonly isAofUsed?: boolean;
 }
 
 const CASES: readonly Case[] = [
@@ -152,17 +157,46 @@ const CASES: readonly Case[] = [
     args: [...ON, "--dbfilename", "my data.rdb", "--appendfilename", "my file.aof", "--appenddirname", "my folder"],
     a: "1",
   },
-  { title: "nothing at all", before: async () => undefined, args: ON, a: undefined },
+  {
+    title: "all keys deleted in the AOF, and an orderly end",
+    before: (pod) => runOnce(pod, ON, ["set a 1", "del a"], "stop"),
+    args: ON,
+    a: undefined,
+    isAofUsed: true,
+  },
+  {
+    title: "all keys deleted after the AOF was switched off",
+    before: (pod) => runOnce(pod, ON, ["set a 1", "config set appendonly no", "del a", "save"]),
+    args: OFF,
+    a: undefined,
+    isAofUsed: false,
+  },
+  {
+    title: "all keys deleted after a snapshot, and the AOF rewritten",
+    before: (pod) => runOnce(pod, [...ON, ...NEVER_SAVES], ["set a 1", "save", "del a", "bgrewriteaof"]),
+    args: [...ON, ...NEVER_SAVES],
+    a: undefined,
+    isAofUsed: true,
+  },
+  {
+    title: "an AOF that never had a write",
+    before: (pod) => runOnce(pod, ON, [], "stop"),
+    args: ON,
+    a: undefined,
+    isAofUsed: false,
+  },
+  { title: "nothing at all", before: async () => undefined, args: ON, a: undefined, isAofUsed: false },
 ];
 
 /** Starts the server twice: the second start must work with the files that the first start has written. */
-async function check(pod: Pod, { title, before, args, a }: Case): Promise<void> {
+async function check(pod: Pod, { title, before, args, a, isAofUsed }: Case): Promise<void> {
   await before(pod);
   for (const start of ["first", "second"]) {
     pod.startRedis(args);
     await pod.up();
     const report = parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "");
     if (report?.holdsKeys === true) expect((await pod.call("info", "keyspace")).join("\n"), title).toMatch(/^db0:keys=1,/m);
+    if (start === "first" && isAofUsed !== undefined) expect(report?.isAofUsed === true, title).toBe(isAofUsed);
     const wanted = args.includes("yes") ? "yes" : "no";
     await until(`${title}: appendonly ${wanted}`, async () => (await pod.config("appendonly")).appendonly === wanted);
     await pod.call("replicaof", "no", "one");

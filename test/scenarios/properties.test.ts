@@ -96,7 +96,7 @@ describe("no facts lead to a plan that", () => {
     });
   });
 
-  test("bootstraps or recovers with an empty server while a server with data is up", () => {
+  test("bootstraps or recovers with a server that has lost its data while a server with keys is up", () => {
     always((plan, given) => {
       for (const action of plan.actions) {
         const chosen =
@@ -106,6 +106,8 @@ describe("no facts lead to a plan that", () => {
               ? action.candidates[0]
               : undefined;
         if (chosen === undefined || (up(chosen)?.keys ?? 0) > 0) continue;
+        // With an offset or a used append-only file, an empty dataset can be the latest data (empty-dataset.yaml).
+        if ((up(chosen)?.offset ?? 0) > 1 || up(chosen)?.report?.isAofUsed === true) continue;
         // An orphan is a server whose pod object is deleted. Its data counts in a recovery, but not in a bootstrap.
         const recovers = action.kind === "promote" && action.cause === "recovery";
         const counts = (one: MemberFact): boolean => !one.pod.orphan || (recovers && up(one)?.loading === false);

@@ -88,6 +88,7 @@ export function redisOf(
     ...(words.has("patterns") ? { hasPatterns: true } : {}),
     ...(kind === "master" ? {} : { priority: words.has("withdrawn") ? 0 : 100 }),
     ...guardOf(words),
+    ...changesOf(words),
     ...(words.has("stopping") && { stopping: { since: 0, isCalledOff: words.has("called-off") } }),
     runId: `run-${pod.name}`,
     replicas: kind === "master" ? replicasOf(pod, group, pods) : [],
@@ -108,6 +109,7 @@ export function redisOf(
           priority: words.number("priority", 100),
           minReplicas: words.number("own-min", 0),
           ...(words.has("outside-volume") && { outsideVolume: "/data" }),
+          ...(words.has("aof-used") && { isAofUsed: true }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
           ...(words.has("lazy-flush") && { lazyFlush: true }),
@@ -115,6 +117,12 @@ export function redisOf(
     linkDownMs: down ?? (noMaster ? Number.MAX_SAFE_INTEGER : 0),
   };
   return found;
+}
+
+/** `changes=3`: the number of changes since the last save. */
+function changesOf(words: Words): Pick<RedisUp, "copyLoad"> {
+  if (words.text("changes") === undefined) return {};
+  return { copyLoad: { changes: words.number("changes", 0), inputBytes: 0, backlogBytes: 0, bufferBytes: 0, nodeBytes: 0 } };
 }
 
 /** `standing=good`: the server has an armed guard that reports this standing. */

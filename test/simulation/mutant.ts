@@ -23,6 +23,7 @@ export const KINDS = {
   "large dataset": ({ shape }) => shape.size !== undefined,
   "second group": ({ shape }) => shape.neighbour === true,
   archive: ({ shape }) => shape.archive === true,
+  queue: ({ shape }) => shape.queue !== undefined,
   guard: ({ shape }) => shape.guard === true,
 } as const satisfies Record<string, (plan: Plan) => boolean>;
 

@@ -141,6 +141,13 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     ],
   },
   {
+    name: "old keys win over an emptied dataset",
+    law: "an empty dataset is data",
+    needs: "queue",
+    plan: "worked-off-queue-is-scaled-to-zero.json",
+    changes: [change("handlers/policies/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
+  },
+  {
     name: "a group has all pods of its namespace",
     law: "a group acts only on its own pods",
     needs: "second group",

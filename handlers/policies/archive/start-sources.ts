@@ -4,7 +4,7 @@ import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../mod
 import { hasReplid, type RedisMember, redisUp } from "../../../model/members.ts";
 import { isClaim } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { dataTime, fileTime, isLastMaster, predatesPromotion } from "../rank-for-recovery.ts";
+import { dataTime, fileTime, hasOnlyFiles, isEmptied, isLastMaster, predatesPromotion } from "../rank-for-recovery.ts";
 import { contentOf } from "./content.ts";
 import { choosePlayer, replayOf } from "./player.ts";
 import type { InArchive, InPods } from "./start-table.ts";
@@ -74,12 +74,20 @@ export function inArchive(facts: GroupFacts, candidate: StartCandidate, waitedMs
   if (facts.settings.archive === undefined || replay?.stage === "empty" || readingOf(facts, "from").replay) return "none";
   const { last, lineage, stage } = replay ?? {};
   if (lineage !== undefined && lineage.rivals.length > 0) return "forked";
+  if (last !== undefined && wasEmptiedLater(facts, candidate, last, lineage)) return "behind";
   const relation = hasKeys(candidate) && last !== undefined ? compare(facts, candidate, last, lineage) : "ahead";
   if (relation !== "ahead") return relation;
   if (lineage?.hasOtherSource && !hasKeys(candidate)) return "other-source";
   if (stage === "refused") return "refused";
   if (isChecked(replay)) return "ahead";
   return waitedMs < ARCHIVING.compareMs ? "reading" : "silent";
+}
+
+/** Whether clients have deleted all keys, and the archive has no later write. A restore could then only bring keys back. */
+function wasEmptiedLater(facts: GroupFacts, candidate: StartCandidate, last: LastWrite, lineage: Lineage | undefined): boolean {
+  const { has, member, redis } = candidate;
+  if (has !== "emptied" || member === undefined || !isEmptied({ member, redis })) return false;
+  return compare(facts, candidate, last, lineage) === "behind";
 }
 
 /** Offsets decide where they can. Times decide only between files and an archive that are known to be of one group. */
@@ -107,10 +115,6 @@ function isOfGroup({ masterService }: GroupFacts, lineage: Lineage | undefined):
   if (record === undefined || isClaim(record)) return false;
   return lineage === undefined || lineage.own !== undefined || restoration?.step === "done";
 }
-
-/** A server that has replicated since its start is ahead of its files. */
-const hasOnlyFiles = (server: RedisMember): boolean =>
-  fileTime(server) > 0 && server.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
 
 /** Whether a history has all writes of this server. */
 const isWithin = (server: RedisMember, end: HistoryEnd): boolean =>

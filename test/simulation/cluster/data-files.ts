@@ -8,7 +8,9 @@ const LATER_MS = 1000;
 export function describeFiles({ kind, modifiedAt }: Disk): string {
   const rdbAt = kind === "rdb" ? modifiedAt : 0;
   const aofAt = kind === "aof" ? modifiedAt : 0;
-  return `rdb=${Math.floor(rdbAt)}:1 aof=${Math.floor(aofAt)}:1 aof-on=${kind === "aof" ? "yes" : "no"}`;
+  // The model does not write the empty file that a server creates at its first start.
+  const used = aofAt > 0 ? " aof-used=yes" : "";
+  return `rdb=${Math.floor(rdbAt)}:1 aof=${Math.floor(aofAt)}:1 aof-on=${kind === "aof" ? "yes" : "no"}${used}`;
 }
 
 /** Models choose_data and snapshot_to_aof: a newer snapshot becomes the base of the append-only file. */
