@@ -2,7 +2,7 @@
  * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, COPIED, ROOM and FITS of test/README.md: the size of a dataset changes how
  * long things take, never what is lost. The checks use the servers' data and files, not what the handlers believe.
  */
-import { isReady } from "./cluster/membership.ts";
+import { isReady } from "./cluster/pod.ts";
 import type { PodState } from "./cluster/pod-world.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import type { SimGroup } from "./group.ts";

@@ -1,7 +1,6 @@
 /** The faults of pods and nodes: a frozen or busy Redis, deletions, power failures, scaling and roll-outs. */
 import { OUT_OF_SERVICE } from "../../model/nodes.ts";
-import { isReady } from "./cluster/membership.ts";
-import type { SimPod } from "./cluster/pod.ts";
+import { isReady, type SimPod } from "./cluster/pod.ts";
 import type { Workload } from "./cluster/workload.ts";
 import type { Fault } from "./fault.ts";
 import type { SimGroup } from "./group.ts";

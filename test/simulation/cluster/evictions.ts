@@ -1,8 +1,7 @@
 /** Decides whether the disruption budgets allow an eviction (pkg/registry/core/pod/storage/eviction.go). */
 import { type Selector, selectorText } from "../../../kube/selector.ts";
 import { type ApiServer, selector } from "./api.ts";
-import { isReady } from "./membership.ts";
-import type { SimPod } from "./pod.ts";
+import { isReady, type SimPod } from "./pod.ts";
 import type { Workload } from "./workload.ts";
 
 /** The model knows only `maxUnavailable` as a number, which is what the handlers write. */

@@ -3,12 +3,12 @@
  * docs/adoption.md. The Deployment starts with one plain Redis, that is, a Redis without redis-ha. Each roll-out
  * creates the new pod before it deletes the old pod. After a join, the handlers scale the Deployment.
  */
-import { IN_SYNC_GATE, LABEL, MARK, REQUEST } from "../../../model/names.ts";
+import { LABEL, MARK, REQUEST } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { World } from "../world/world.ts";
-import type { ApiServer, Json } from "./api.ts";
+import type { ApiServer } from "./api.ts";
 import { NAMESPACE } from "./controllers.ts";
-import type { SimPod } from "./pod.ts";
+import { isReady, type SimPod } from "./pod.ts";
 import type { Workload } from "./workload.ts";
 
 const LOOK_MS = 300;
@@ -161,10 +161,3 @@ export class Membership {
 }
 
 const isWritable = ({ redis }: SimPod): boolean => redis?.writable === true;
-
-/** Checks the condition Ready of a plain pod, or the readiness gate of a pod of the group. */
-export function isReady({ object, ending, part, redis }: SimPod): boolean {
-  const wanted = part.plain === true ? "Ready" : IN_SYNC_GATE;
-  const conditions = (object?.status?.conditions as Json[] | undefined) ?? [];
-  return !ending && redis?.proc.alive === true && conditions.some(({ type, status }) => type === wanted && status === "True");
-}

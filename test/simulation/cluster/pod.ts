@@ -1,4 +1,5 @@
 /** Simulates one pod of the group, and the kubelet's work of starting, restarting and stopping its containers. */
+import { IN_SYNC_GATE } from "../../../model/names.ts";
 import { type Disk, EMPTY } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import type { SentinelServer } from "../servers/sentinel-commands.ts";
@@ -301,4 +302,11 @@ export class SimPod implements PodState {
     this.#gone = true;
     if (this.object !== undefined) this.#shared.api.remove("pods", NAMESPACE, this.name);
   }
+}
+
+/** Checks the condition Ready of a plain pod, or the readiness gate of a pod of the group. */
+export function isReady({ object, ending, part, redis }: SimPod): boolean {
+  const wanted = part.plain === true ? "Ready" : IN_SYNC_GATE;
+  const conditions = (object?.status?.conditions as Json[] | undefined) ?? [];
+  return !ending && redis?.proc.alive === true && conditions.some(({ type, status }) => type === wanted && status === "True");
 }
