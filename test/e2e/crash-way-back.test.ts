@@ -1,10 +1,10 @@
 /** Kills the leading handler on the way back from a group to a plain Redis. The next leader must finish it. */
 import { expect, onTestFinished } from "vitest";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { leader, untilWell } from "./lib/handlers.ts";
+import { untilWell } from "./lib/handlers.ts";
 import { GROUP, Plain, STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
-import { stopAt } from "./lib/stop-at.ts";
+import { stopLeaderAt } from "./lib/stop-leader.ts";
 
 test.for(["promoted", "patched"])(
   "the plain Redis keeps its writes if the leader dies at the step %s",
@@ -16,10 +16,10 @@ test.for(["promoted", "patched"])(
     await plain.untilGroup();
     await untilWell(k8s);
     await plain.losesNothingIn(async () => {
-      const stop = await stopAt(k8s, await leader(k8s), { kind: "handover", step });
-      onTestFinished(() => stop.close());
+      const breakpoint = await stopLeaderAt(k8s, { kind: "handover", step });
+      onTestFinished(() => breakpoint.close());
       expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");
-      await stop.reached(STEP_MS);
+      const { stop } = await breakpoint.reached(STEP_MS);
       // Write to the pod itself: the Service may not lead there before the next leader acts.
       const successor = (await plain.pods()).find(({ metadata }) => metadata?.labels?.[LABEL.instance] === undefined);
       await space.client.command({ ...plain.target, host: successor?.status?.podIP ?? "" }, "SET", "newer", "write");

@@ -10,14 +10,15 @@ import { afterEach, describe, expect } from "vitest";
 import { REASON } from "../../model/reasons.ts";
 import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { EXAMPLES, type K8s, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
-import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { forChosen, isFullRun } from "../full-run.ts";
 import { sayRow } from "./lib/crash-row.ts";
 import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
 import { allHandlerPods, leader, leadingProcess, podOf } from "./lib/handlers.ts";
 import { expectSteps, newestTimeline } from "./lib/newest-timeline.ts";
 import { test } from "./lib/scenario.ts";
-import { type Breakpoint, type Moment, stopAt } from "./lib/stop-at.ts";
+import type { Moment } from "./lib/stop-at.ts";
+import { type LeaderBreakpoint, stopLeaderAt } from "./lib/stop-leader.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const ALL = isFullRun("CRASH");
@@ -29,8 +30,6 @@ const FEW: typeof EVERY = { handover: ["promoted", "patched"], failover: ["promo
 const BREAKPOINTS: typeof EVERY = { handover: ["voted", "promoted", "agreed", "patched"], failover: EVERY.failover };
 const FEW_BREAKPOINTS: typeof EVERY = { handover: ["promoted"], failover: [] };
 
-/** The maximum number of tries to set a breakpoint in the leader. A try fails if the Lease gets a new holder. */
-const ARM_TRIES = 5;
 /**
  * The time limit in ms for another handlers pod to get the Lease. The Lease expires after 3 s, but the takeover is
  * slower on a busy machine.
@@ -44,7 +43,7 @@ const GAP_MS = 9000;
  */
 const PROOF = /connections to it are refused, and replica|the kubelet reports that its container ended|its process restarted/;
 
-let breakpoint: Breakpoint | undefined;
+let breakpoint: LeaderBreakpoint | undefined;
 afterEach(() => breakpoint?.close());
 
 /** Waits for exactly two Ready handler pods. Terminating pods must be gone, because they may still hold the Lease. */
@@ -59,38 +58,21 @@ async function requestHandover({ k8s, namespace }: Group): Promise<void> {
   await k8s.kubectl(["-n", namespace, "annotate", "--overwrite", "service", "cache-master", "redis-ha.io/handover=any"]);
 }
 
-/** Sets a breakpoint in the leading process. Tries again if the Lease changes its holder meanwhile. */
-async function armed(k8s: K8s, moment: Moment): Promise<{ holder: string; stop: Breakpoint }> {
-  const moves: string[] = [];
-  while (moves.length < ARM_TRIES) {
-    const holder = await leadingProcess(k8s);
-    const stop = await stopAt(k8s, podOf(holder), moment);
-    breakpoint = stop;
-    const now = await leadingProcess(k8s);
-    if (now === holder) return { holder, stop };
-    stop.close();
-    moves.push(`${holder} was armed, and ${now} led`);
-  }
-  throw new Error(`the Lease moved each time: ${moves.join("; ")}`);
-}
-
-/**
- * Starts a hand-over or a failover, and waits until the leader stops at `moment`. Returns the leader's `holderIdentity`
- * from the Lease.
- */
-async function stopLeaderAt(k8s: K8s, group: Group, moment: Moment): Promise<string> {
+/** Starts a hand-over or a failover, and waits until the leader stops at `moment`. */
+async function interrupt(k8s: K8s, group: Group, moment: Moment) {
   await twoHandlers(k8s);
   await group.client.startWriters(await group.throughService(), moment.kind === "failover" ? CONFIRMED : {});
   await group.client.calm();
-  const { holder, stop } = await armed(k8s, moment);
+  breakpoint = await stopLeaderAt(k8s, moment);
   const master = await group.master();
   await group.client.window(true);
   if (moment.kind === "failover") await signal(k8s, group.namespace, master.name, "redis", "SIGKILL");
   else await requestHandover(group);
-  await stop.reached(15_000).catch(async (error: unknown) => {
-    throw new Error(`${messageOf(error)}: ${holder} was to stand still, and ${await leadingProcess(k8s)} leads`);
-  });
-  return holder;
+  const { pod, stop } = await breakpoint.reached(15_000);
+  // The Lease of the stopped process may have run out already. A restarted process in its pod has another identity.
+  const holder = await leadingProcess(k8s);
+  const identity = podOf(holder) === pod ? holder : pod;
+  return { pod, stop, untilTakenOver: async () => await takenOver(identity, async () => await leadingProcess(k8s)) };
 }
 
 /** Waits until another process holds the Lease; returns how long that took, in ms. */
@@ -124,14 +106,14 @@ const describeMoments = (every: typeof EVERY, few: typeof EVERY) =>
 
 describeMoments(EVERY, FEW)("the leader dies in a $kind at: $step", (moment) => {
   test("the other replica of the handlers completes the change", async ({ k8s, sharedGroup: group }) => {
-    const dead = await stopLeaderAt(k8s, group, moment);
-    breakpoint?.kill();
-    const leaseMs = await takenOver(dead, async () => await leadingProcess(k8s));
+    const dead = await interrupt(k8s, group, moment);
+    dead.stop.kill();
+    const leaseMs = await dead.untilTakenOver();
     await waitUntil("writes", GAP_MS, async () => {
       await group.client.command(await group.throughService(), "SET", "e2e:goes-on", "yes");
     });
     // Delete the pod, because the kubelet would delay each further restart of its container (CrashLoopBackOff).
-    await k8s.kubectl(["-n", SYSTEM, "delete", "pod", podOf(dead), "--wait=false"]);
+    await k8s.kubectl(["-n", SYSTEM, "delete", "pod", dead.pod, "--wait=false"]);
     await finished(group, moment, "killed", leaseMs);
   });
 });
@@ -147,11 +129,11 @@ describe.runIf(ALL).each(["promoted"])("the leader gets SIGTERM in a hand-over a
     ];
     const handedOver = async () => (await k8s.kubectl(["-n", group.namespace, ...events])).stdout.split("\n");
     const before = await handedOver();
-    const ending = await stopLeaderAt(k8s, group, moment);
-    await signal(k8s, SYSTEM, podOf(ending), "redis-ha", "SIGTERM");
-    breakpoint?.resume();
-    const leaseMs = await takenOver(ending, async () => await leadingProcess(k8s));
-    await k8s.kubectl(["-n", SYSTEM, "delete", "pod", podOf(ending), "--wait=false"]);
+    const ending = await interrupt(k8s, group, moment);
+    await signal(k8s, SYSTEM, ending.pod, "redis-ha", "SIGTERM");
+    ending.stop.resume();
+    const leaseMs = await ending.untilTakenOver();
+    await k8s.kubectl(["-n", SYSTEM, "delete", "pod", ending.pod, "--wait=false"]);
     await finished(group, moment, "SIGTERM", leaseMs);
     // Only the process that began a hand-over knows its steps.
     expect((await handedOver()).filter((line) => !before.includes(line))).toEqual([expect.stringContaining("demoted")]);
@@ -212,11 +194,11 @@ describeMoments(BREAKPOINTS, FEW_BREAKPOINTS)(
   "the leader is stopped in a $kind at: $step, and resumes when another one leads",
   (moment) => {
     test("the former leader stops acting", async ({ k8s, sharedGroup: group }) => {
-      const stopped = await stopLeaderAt(k8s, group, moment);
-      const leaseMs = await takenOver(stopped, async () => await leadingProcess(k8s));
+      const stopped = await interrupt(k8s, group, moment);
+      const leaseMs = await stopped.untilTakenOver();
       // Give the new leader time to read the group's state and to begin to act.
       await sleep(1000);
-      breakpoint?.resume();
+      stopped.stop.resume();
       await finished(group, moment, "stopped", leaseMs);
     });
   },
