@@ -10,7 +10,7 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { serviceFact } from "../service/service-fact.ts";
+import { followsMaster, serviceFact } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
@@ -59,12 +59,11 @@ export async function giveBack(
 
 /** Gives back the user's Services that only followed the master Service. owned/abandoned-services.ts is the fallback. */
 async function giveFollowersBack(kube: Kube, { namespace, cluster }: GroupId): Promise<void> {
-  const follows = ({ metadata }: Service): boolean => metadata?.annotations?.[MARK.follows] !== undefined;
   for (const service of await listTrimmed(
     kube,
     PATH.services(namespace),
     { labelSelector: `${LABEL.cluster}=${cluster}` },
-    follows,
+    followsMaster,
   ))
     await giveFollowerBack(kube, service);
 }

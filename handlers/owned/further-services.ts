@@ -20,6 +20,7 @@ import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { readPlainNames } from "../lookups/plain-names.ts";
 import { adopter } from "../policies/copy-pair.ts";
+import { followsMaster } from "../service/service-fact.ts";
 import { isForReading, keepsAllPods, selectsOthers } from "./existing-service.ts";
 import { isHeadless, leadsToPort, listsPort, selectsWorkload } from "./master-service.ts";
 import { type TakeOverResult, takeOver } from "./take-over.ts";
@@ -76,8 +77,6 @@ function byPort({ member: { pod }, redis }: RedisMember): PodFact[] {
 /** Whether clients may use this Service to reach replicas: by its name, or by the names that it gives the pods. */
 const maySuitReplicas = (service: Service): boolean => isHeadless(service) || isForReading(service);
 
-const follows = ({ metadata }: Service): boolean => metadata?.annotations?.[MARK.follows] !== undefined;
-
 const asksForMaster = ({ metadata }: Service): boolean => metadata?.annotations?.[LEADS_TO.key] === LEADS_TO.master;
 
 /**
@@ -91,7 +90,7 @@ export function isForWriting(service: Service, servers: readonly PodFact[], wasA
 
 /** Whether a Service with the group's label does not do yet what its annotation `leads-to` asks for. */
 function hasOpenRequest(service: Service): boolean {
-  if (follows(service)) return keepsAllPods(service);
+  if (followsMaster(service)) return keepsAllPods(service);
   return asksForMaster(service) && service.spec?.selector?.[LABEL.cluster] === undefined;
 }
 
@@ -157,7 +156,7 @@ export class FurtherServices {
     if (servers.length === 0) this.#leftOut = "unread";
     if (servers.length === 0 || !this.#earlySearch.isDue(this.#leftOut === "unread" ? RETRY_MS : BEFORE_HANDOVER_MS)) return;
     const work = async (): Promise<void> => {
-      const followers = this.#options.source.formerMasterServices().filter(follows);
+      const followers = this.#options.source.formerMasterServices().filter(followsMaster);
       const room = Math.max(0, MAX_SERVICES - followers.length);
       const { refused, isDone } = await this.#takeEach(await this.#candidates(servers), servers, room);
       this.#leftOut = isDone ? refused : "unread";

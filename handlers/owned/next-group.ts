@@ -5,7 +5,7 @@ import { ownKeys, selectorPatch } from "../../model/master-selector.ts";
 import { ANNOTATION, LABEL, MARK, masterServiceName, REQUEST } from "../../model/names.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { originalServiceOf } from "../act/give-back.ts";
-import { masterRecord } from "../service/service-fact.ts";
+import { followsMaster, masterRecord } from "../service/service-fact.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 import { groupOf } from "../watch/pod-spec.ts";
 import { NO_MASTER_YET } from "./service-specs.ts";
@@ -56,6 +56,6 @@ export function nextGroupOf(service: Service, pods: readonly Pod[], services: re
 }
 
 function leadsToMaster(service: Service): boolean {
-  const record = service.metadata?.annotations?.[MARK.follows] === undefined ? masterRecord(service) : undefined;
+  const record = followsMaster(service) ? undefined : masterRecord(service);
   return record !== undefined && !isClaim(record);
 }

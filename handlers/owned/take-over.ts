@@ -7,7 +7,7 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
 import { askSlices } from "../service/endpoints-view.ts";
-import { isOwn, ownerOf } from "../service/service-fact.ts";
+import { followsMaster, isOwn, ownerOf } from "../service/service-fact.ts";
 import { awaitsConsent, lacksConsent, objection } from "./master-service.ts";
 
 /**
@@ -91,7 +91,7 @@ const isDenied = (error: unknown): boolean => error instanceof KubeError && erro
 function planTakeOver(service: Service, group: GroupId, wanted: TakeOverRequest) {
   const { byAnnotation, pods, selectsGroup, former, follows, podHostname } = wanted;
   // The user adds the label to a Service that is to follow.
-  const beginsToFollow = follows === true && service.metadata?.annotations?.[MARK.follows] === undefined;
+  const beginsToFollow = follows === true && !followsMaster(service);
   if (isOwn(service, group) && !beginsToFollow) return undefined;
   const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand: false };
   const why = objection(asked);

@@ -169,3 +169,6 @@ export const ownerOf = ({ metadata, spec }: Service): string | undefined =>
   metadata?.labels?.[LABEL.cluster] ?? spec?.selector?.[LABEL.cluster];
 
 export const isOwn = ({ metadata }: Service, { cluster }: GroupId): boolean => metadata?.labels?.[LABEL.cluster] === cluster;
+
+/** Whether this is a further Service of its group, whose selector follows that of the master Service. */
+export const followsMaster = ({ metadata }: Service): boolean => metadata?.annotations?.[MARK.follows] !== undefined;
