@@ -6,7 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
-import { short } from "../model/short.ts";
+import { short } from "../model/text/short.ts";
 import { MAX_BASE64, MAX_KIB, whyCostly } from "./checks/costs.ts";
 import { ALLOWED_KEYS, isKeyRefused, readPrivateKey } from "./checks/keys.ts";
 import { authoritiesOf, blocksOf, certificatesIn, isSignedBy, lifeOfPair, MAX_CERTIFICATES } from "./inspect.ts";

@@ -6,7 +6,7 @@ import type { Command } from "commander";
 import { connectKube, type Kube } from "../kube/client.ts";
 import { impersonating } from "../kube/impersonation.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
-import { shell } from "../model/shell.ts";
+import { shell } from "../model/text/shell.ts";
 import { Problem } from "./exit.ts";
 import { findCluster } from "./find-cluster.ts";
 import { allNamespacesOption, clusterOptions, namespaceOption } from "./global-flags.ts";

@@ -1,7 +1,7 @@
 /** Formats colours, tables, times and sizes for a terminal. Also asks for confirmation and shows progress. */
 import { env, stderr, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline/promises";
-import { INVISIBLE, withoutInvisible } from "../model/invisible.ts";
+import { INVISIBLE, withoutInvisible } from "../model/text/invisible.ts";
 
 export interface Colors {
   readonly bold: (text: string) => string;

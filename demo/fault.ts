@@ -1,6 +1,6 @@
 /** Causes one fault while clients write. Merges the clients' observations and the handlers' steps into one timeline. */
 import type { Timeline } from "../handlers/act/keep-timeline.ts";
-import { meaningOf } from "../model/step-meanings.ts";
+import { meaningOf } from "../model/status/step-meanings.ts";
 import type { Expected, Group } from "../scripts/driver/group.ts";
 import { timelines } from "../scripts/driver/handlers-view.ts";
 import { waitUntil } from "../scripts/driver/wait.ts";

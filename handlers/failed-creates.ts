@@ -9,16 +9,16 @@ import { PATH } from "../kube/paths.ts";
 import type { CoreEvent, ObjectRef } from "../kube/types.ts";
 import { adviceForRefusal } from "../model/advice/by-words.ts";
 import { workloadNamed } from "../model/advice/kubectl.ts";
-import type { FailedCreate } from "../model/causes.ts";
 import type { GroupId } from "../model/facts.ts";
 import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { REASON } from "../model/reasons.ts";
+import type { FailedCreate } from "../model/status/causes.ts";
 import { CAUSES } from "../model/timing.ts";
-import type { WorkloadFact, WorkloadName } from "../model/workloads.ts";
+import type { WorkloadFact, WorkloadName } from "../model/workloads/workloads.ts";
 import type { Logger } from "../report/log.ts";
 import type { Reporter } from "../report/report.ts";
 import { readWorkload } from "./lookups/workloads.ts";
-import { failedCreateMessage } from "./policies/stalls.ts";
+import { failedCreateMessage } from "./policies/diagnosis/stalls.ts";
 import { quoted } from "./watch/kubelet-words.ts";
 
 export interface FailedCreatesOptions {

@@ -37,7 +37,7 @@ import { watchProxies } from "./watch/proxy-watch.ts";
 import { withSecretCache } from "./watch/secret-cache.ts";
 import { watchUninjected } from "./watch/uninjected.ts";
 import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService } from "./watch/used-fields.ts";
-import { WorkloadRefs } from "./watch/workloads.ts";
+import { WorkloadRefs } from "./watch/workload-refs.ts";
 
 export interface HandlersOptions {
   readonly kube: Kube;

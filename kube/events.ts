@@ -6,8 +6,8 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { withoutInvisible } from "../model/invisible.ts";
 import type { Reason } from "../model/reasons.ts";
+import { withoutInvisible } from "../model/text/invisible.ts";
 import type { Logger } from "../report/log.ts";
 import type { Kube } from "./client.ts";
 import { isConflict, isNotFound, isThrottled, isUnavailable, KubeError } from "./error.ts";

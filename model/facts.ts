@@ -3,23 +3,23 @@
  * otherwise. `createdAt` is by the API server's clock.
  */
 
-import type { SecretUsers, UsersFact, UsersProblem } from "./acl-users.ts";
-import type { ArchiverStatus } from "./archive.ts";
-import type { BootReport } from "./boot-report.ts";
-import type { CarriedRecord } from "./carried.ts";
-import type { FailedCreate, Kill, Obstacle, Usage } from "./causes.ts";
-import type { Comparison, Workload } from "./comparison.ts";
-import type { CopyLoad, ServerMemory, Tuning } from "./copies.ts";
-import type { GuardReport } from "./guard.ts";
-import type { JoinedClaims } from "./joined-claims.ts";
+import type { CarriedRecord } from "./adoption/carried.ts";
+import type { Comparison, Workload } from "./adoption/comparison.ts";
+import type { ArchiverStatus } from "./archive/archiver.ts";
+import type { Restoration } from "./archive/restore.ts";
 import type { Unread } from "./lookup.ts";
-import type { NodeLoss, Nodes } from "./nodes.ts";
-import type { OtherControllerFacts } from "./other-controllers.ts";
-import type { Restoration } from "./restore.ts";
-import type { GroupSettings } from "./settings.ts";
-import type { MoveRecord, PlacementFacts } from "./survival.ts";
-import type { UserRecord } from "./user-record.ts";
-import type { DeploymentFacts } from "./workloads.ts";
+import type { BootReport } from "./servers/boot-report.ts";
+import type { CopyLoad, ServerMemory, Tuning } from "./servers/full-syncs.ts";
+import type { GuardReport } from "./servers/guard.ts";
+import type { GroupSettings } from "./settings/settings.ts";
+import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
+import type { SecretUsers, UsersFact, UsersProblem } from "./users/acl-users.ts";
+import type { UserRecord } from "./users/user-record.ts";
+import type { JoinedClaims } from "./volumes/joined-claims.ts";
+import type { NodeLoss, Nodes } from "./workloads/nodes.ts";
+import type { OtherControllerFacts } from "./workloads/other-controllers.ts";
+import type { MoveRecord, PlacementFacts } from "./workloads/survival.ts";
+import type { DeploymentFacts } from "./workloads/workloads.ts";
 
 export interface GroupId {
   readonly namespace: string;
@@ -71,7 +71,7 @@ export interface PodFact extends ServerMemory {
   /** the pod's Redis or sentinel has run at least once; this proves that the password Secret (if any) once existed */
   readonly started: boolean;
   readonly restarts: number;
-  /** the last error message of the container that runs Redis, or Sentinel for role sentinel (model/last-error.ts) */
+  /** the last error message of the container that runs Redis, or Sentinel for role sentinel (handlers/watch/last-error.ts) */
   readonly lastError?: string;
   /** absent: the scheduler and the kubelet name nothing that keeps the pod from being ready */
   readonly obstacle?: Obstacle;
@@ -119,7 +119,7 @@ export interface Rewrite {
   /** how many rewrites the server has begun; 0 before Redis 7 */
   readonly begun: number;
   readonly lastFailed: boolean;
-  /** the server has no valid append-only file until this rewrite ends (model/data-state.ts) */
+  /** the server has no valid append-only file until this rewrite ends (model/servers/data-state.ts) */
   readonly isFirst?: true;
 }
 
@@ -155,7 +155,7 @@ export interface RedisUp {
   /** the run-time parameters that redis-ha sets, by name (CONFIG GET) */
   readonly parameters: Readonly<Record<string, string>>;
   /**
-   * the settings that the whole group should share, by name (model/shared-settings.ts); undefined: not read yet
+   * the settings that the whole group should share, by name (model/servers/shared-settings.ts); undefined: not read yet
    */
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** its ACL users, or why they are not known; undefined: not read yet */
@@ -177,7 +177,7 @@ export interface RedisUp {
   readonly goodReplicas?: number;
   /** it reports a pause of writes, which only Valkey 8.1 and later do */
   readonly paused?: true;
-  /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (model/stopping.ts) */
+  /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (handlers/model/stopping.ts) */
   readonly stopping?: { readonly since: number; readonly isCalledOff: boolean };
   /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
@@ -386,7 +386,7 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
   readonly leading: boolean;
   readonly settings: GroupSettings;
   readonly members: readonly MemberFact[];
-  /** the pods of lost nodes that no longer count (model/lost-pods.ts) */
+  /** the pods of lost nodes that no longer count (handlers/model/lost-pods.ts) */
   readonly lost?: readonly MemberFact[];
   /** absent: the handlers may not read nodes */
   readonly nodes?: Nodes | undefined;

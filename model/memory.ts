@@ -1,11 +1,11 @@
 /** Defines the state that decide() keeps between the rounds of a group's loop. Losing this state does no harm. */
 
-import type { RecentOffsets } from "./caught-up.ts";
-import type { CausesMemory } from "./causes.ts";
-import type { CopiesMemory } from "./copies.ts";
 import type { Address } from "./facts.ts";
-import type { SpreadMemory, Survival } from "./survival.ts";
-import type { PlannedWrites } from "./workloads.ts";
+import type { RecentOffsets } from "./servers/caught-up.ts";
+import type { CopiesMemory } from "./servers/full-syncs.ts";
+import type { CausesMemory } from "./status/causes.ts";
+import type { SpreadMemory, Survival } from "./workloads/survival.ts";
+import type { PlannedWrites } from "./workloads/workloads.ts";
 
 export interface Memory extends CausesMemory, CopiesMemory {
   /** the answer of the last round; absent without a confirmed master */

@@ -61,7 +61,7 @@ export const REQUEST = {
   restore: `${PREFIX}restore`,
 } as const;
 
-/** A person writes this annotation on a pod to allow one repair of its damaged files (model/damage.ts). */
+/** A person writes this annotation on a pod to allow one repair of its damaged files (handlers/policies/recovery/damage.ts). */
 export const REPAIR = `${PREFIX}repair`;
 
 /** Annotations that only redis-ha writes. */
@@ -81,7 +81,7 @@ export const MARK = {
   /** The handlers keep up to 20 master records on the master Service (JSON MasterRecord[], newest first). */
   history: `${PREFIX}history`,
   /**
-   * The handlers keep the steps of recent changes of master on the master Service, newest first (model/timeline.ts).
+   * The handlers keep the steps of recent changes of master on the master Service, newest first (model/status/timeline.ts).
    */
   timelines: `${PREFIX}timelines`,
   /**
@@ -89,19 +89,19 @@ export const MARK = {
    * `passwordKeyName` names (docs/design/passwords.md).
    */
   passwords: `${PREFIX}passwords`,
-  /** On the master Service: the record of the group's ACL users (model/user-record.ts), encrypted like the passwords. */
+  /** On the master Service: the record of the group's ACL users (model/users/user-record.ts), encrypted like the passwords. */
   userRecord: `${PREFIX}user-record`,
   /** On the master Service: why the group is halted; absent when it is not. */
   halted: `${PREFIX}halted`,
-  /** On the master Service: the last evictions that were to spread the group (JSON MoveRecord, model/survival.ts). */
+  /** On the master Service: the last evictions that were to spread the group (JSON MoveRecord, model/workloads/survival.ts). */
   moves: `${PREFIX}moves`,
-  /** On the master Service: the settings that an adoption has carried over (JSON CarriedRecord, model/carried.ts). */
+  /** On the master Service: the settings that an adoption has carried over (JSON CarriedRecord, model/adoption/carried.ts). */
   carried: `${PREFIX}carried`,
-  /** On the master Service: when each claim last ran beside a master (JSON, model/joined-claims.ts). */
+  /** On the master Service: when each claim last ran beside a master (JSON, model/volumes/joined-claims.ts). */
   joined: `${PREFIX}joined-claims`,
-  /** On the master Service: the settings for full syncs that redis-ha has changed (JSON Tuning, model/copies.ts). */
+  /** On the master Service: the settings for full syncs that redis-ha has changed (JSON Tuning, model/servers/full-syncs.ts). */
   tuning: `${PREFIX}tuning`,
-  /** On the master Service: the restore that runs, or the last one (JSON Restoration, model/restore.ts). */
+  /** On the master Service: the restore that runs, or the last one (JSON Restoration, model/archive/restore.ts). */
   restoration: `${PREFIX}restoration`,
   /**
    * On the master Service: the Service type that redis-ha set because of the annotation `expose`. redis-ha changes the
@@ -124,7 +124,7 @@ export const LEADS_TO = { key: `${PREFIX}leads-to`, master: "master", allPods: "
 /** The webhook writes this on a workload that ran a plain Redis (webhook/workload/adoption-record.ts). */
 export const ADOPTED = `${PREFIX}adopted`;
 
-/** The keys of a pool of claims (model/pool.ts). */
+/** The keys of a pool of claims (model/volumes/pool.ts). */
 export const POOL = {
   /** The webhook writes this annotation on a pod: the claim that it has got. */
   claim: `${PREFIX}claim`,
@@ -378,7 +378,7 @@ export const TLS_REPLICATION = "tls-replication";
 export const TLS_PORT = "tls-port";
 
 /**
- * The Redis parameter that carries the boot report (model/boot-report.ts). This parameter takes any text, has no effect
+ * The Redis parameter that carries the boot report (model/servers/boot-report.ts). This parameter takes any text, has no effect
  * unless syslog is on, and can be read with CONFIG GET. The boot script sets it at every start of the process.
  */
 export const BOOT_REPORT_PARAMETER = "syslog-ident";

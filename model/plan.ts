@@ -1,17 +1,17 @@
 /** The plan of a round: its actions, which only handlers/act/ carries out, and its notices. */
 
-import type { UserChange } from "./acl-users.ts";
-import type { Order } from "./archive.ts";
-import type { Difference } from "./comparison.ts";
-import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./copy-actions.ts";
+import type { Difference } from "./adoption/comparison.ts";
+import type { Order } from "./archive/archiver.ts";
+import type { Restoration } from "./archive/restore.ts";
 import type { Address, MemberFact, Monitored, OutsiderFact, PodFact, RedisUp } from "./facts.ts";
-import type { JoinedClaims } from "./joined-claims.ts";
 import type { Memory } from "./memory.ts";
 import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
-import type { Restoration } from "./restore.ts";
-import type { MoveRecord } from "./survival.ts";
-import type { GrowAction, RenewDeadlineAction } from "./workloads.ts";
+import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./servers/full-sync-actions.ts";
+import type { UserChange } from "./users/acl-users.ts";
+import type { JoinedClaims } from "./volumes/joined-claims.ts";
+import type { MoveRecord } from "./workloads/survival.ts";
+import type { GrowAction, RenewDeadlineAction } from "./workloads/workloads.ts";
 
 /** Moves the selector of the master Service to one pod and records that pod, in one conditional patch. */
 export interface RouteAction {

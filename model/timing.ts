@@ -7,10 +7,10 @@
 export { ARCHIVING } from "./timing/archive.ts";
 // Connections to Redis and Sentinel, and how long the address of a pod stays trusted.
 export { ADDRESS, CONNECTION } from "./timing/connections.ts";
-// A full copy: how far ahead its memory is estimated, and when it is tried again.
-export { COPIES } from "./timing/copies.ts";
 // A group without a master: failover, recovery after a total outage, and the first master.
 export { BOOTSTRAP, FAILOVER, RECOVERY } from "./timing/failover.ts";
+// A full copy: how far ahead its memory is estimated, and when it is tried again.
+export { COPIES } from "./timing/full-syncs.ts";
 // The guard, which tells a lost master from a busy master.
 export { GUARD } from "./timing/guard.ts";
 // How far a replica may be behind.

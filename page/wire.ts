@@ -4,7 +4,7 @@
  * the replica's clock, unless stated otherwise.
  */
 import type { Level } from "../model/reasons.ts";
-import type { GroupStatus, GroupSummary } from "../model/status.ts";
+import type { GroupStatus, GroupSummary } from "../model/status/status.ts";
 
 /** Names of the messages of the stream. */
 export const MESSAGE = {

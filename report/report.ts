@@ -6,7 +6,7 @@
 import type { EventRecorder } from "../kube/events.ts";
 import type { ObjectRef } from "../kube/types.ts";
 import { HALTED, MASTER_CHANGED, REASON, type Reason, WARNING } from "../model/reasons.ts";
-import { short } from "../model/short.ts";
+import { short } from "../model/text/short.ts";
 import type { Logger } from "./log.ts";
 import type { Metrics } from "./metrics.ts";
 

@@ -8,7 +8,7 @@ import type { Plugin } from "esbuild";
 import { parse, parseAllDocuments } from "yaml";
 import { nodeAgentYaml } from "../cli/install/install-yaml.ts";
 import type { KubeObject } from "../kube/types.ts";
-import { imageBeside } from "../model/archive-settings.ts";
+import { imageBeside } from "../model/settings/archive-settings.ts";
 
 const ROOT = join(import.meta.dirname, "..");
 const read = (path: string): string => readFileSync(join(ROOT, "manifests", path), "utf8");

@@ -1,5 +1,5 @@
 /**
- * Whether a replica in its master's INFO has the data: `listedHasCopy` in model/data-state.ts, `listed_replicas` in
+ * Whether a replica in its master's INFO has the data: `listedHasCopy` in model/servers/data-state.ts, `listed_replicas` in
  * docker/boot/final-save.sh, and the simulator's model of that. test/boot/handover-rules.test.ts runs all three.
  */
 export interface ListedReplicaCase {

@@ -2,7 +2,7 @@
  * How far a master's min-replicas-to-write rises when all its replicas have their copy. The handlers, the watcher, the
  * guard and their models pass the same cases (boot/contract.test.ts).
  */
-import type { GroupSettings } from "../model/settings.ts";
+import type { GroupSettings } from "../model/settings/settings.ts";
 
 export interface MinReplicasCase {
   readonly replicas: number;

@@ -1,6 +1,6 @@
 /** Answers one admission request. Pure, except for the context's random numbers and clock. */
 import { MAX_NAME_LENGTH } from "../model/names.ts";
-import { isInline } from "../model/pool.ts";
+import { isInline } from "../model/volumes/pool.ts";
 import { disownOverridden } from "./field-managers.ts";
 import { asObject, asString, at, type JsonObject } from "./json.ts";
 import { isPodDeletion, whyPodStays } from "./keep-last-pod.ts";

@@ -1,8 +1,8 @@
 /** The installation-wide settings of the injected containers. Each is a flag and also an environment variable. */
 import { Option } from "commander";
-import { TABLE } from "../model/annotation-table.ts";
-import { imageBeside } from "../model/archive-settings.ts";
 import { ANNOTATION, PREFIX } from "../model/names.ts";
+import { TABLE } from "../model/settings/annotation-table.ts";
+import { imageBeside } from "../model/settings/archive-settings.ts";
 import { asObject, type JsonObject } from "./json.ts";
 
 export interface InjectConfig {

@@ -5,7 +5,7 @@
 
 import { ADVICE } from "../model/advice/catalogue.ts";
 import { LABEL, MAX_NAME_LENGTH, MAY_END } from "../model/names.ts";
-import { workloadOfPod } from "../model/workload-of.ts";
+import { workloadOfPod } from "../model/workloads/workload-of.ts";
 import { asNumber, asString, at, field, type JsonObject, objects, stringMap } from "./json.ts";
 import type { ReviewRequest } from "./review.ts";
 import type { ScaledResource } from "./scale.ts";

@@ -3,9 +3,9 @@
  * number of pods, so the server reads the workload first. Pure.
  */
 
+import { pendingReplicas } from "../model/adoption/growth.ts";
 import { ADVICE } from "../model/advice/catalogue.ts";
 import { workloadNamed } from "../model/advice/kubectl.ts";
-import { pendingReplicas } from "../model/growth.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, handlersName, MANAGED_BY, SCALE_ROLE } from "../model/names.ts";
 import { asNumber, asObject, asString, at, field, type JsonObject, objects } from "./json.ts";
 import type { Operation } from "./pod/patch.ts";

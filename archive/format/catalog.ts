@@ -1,5 +1,5 @@
 /** The histories in one location, and which of them a group gets. Pure. */
-import type { ArchiveSummary, Span } from "../../model/archive.ts";
+import type { ArchiveSummary, Span } from "../../model/archive/archiver.ts";
 import { History, type Refusal } from "./history.ts";
 import { apartFrom, changedAt, heirOf, startedAt, takenUntil } from "./lineage.ts";
 import { dateOf, type Entry, folderOf, sizeOf } from "./names.ts";

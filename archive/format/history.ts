@@ -1,5 +1,5 @@
 /** One life of a group: which times are restorable, and which place in the stream belongs to a time. Pure. */
-import type { Span } from "../../model/archive.ts";
+import type { Span } from "../../model/archive/archiver.ts";
 import type { Position } from "../stream/link.ts";
 import { Chain } from "./chain.ts";
 import { FORMAT } from "./limits.ts";

@@ -5,7 +5,7 @@ import { mkdir, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import type { ReplayProgress } from "../../model/archive.ts";
+import type { ReplayProgress } from "../../model/archive/archiver.ts";
 import { PLAY } from "./limits.ts";
 import { FORMAT_BYTES, formatOf, RdbCheck } from "./rdb.ts";
 import { type ReplayPlan, type Source, SourceError } from "./source.ts";

@@ -1,8 +1,8 @@
-/** Takes one replay through its stages (model/archive.ts): it checks the source, and plays it to a Redis. */
+/** Takes one replay through its stages (model/archive/archiver.ts): it checks the source, and plays it to a Redis. */
 import { randomBytes } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { REPLAY_ID_PREFIX, type Replay } from "../../model/archive.ts";
+import { REPLAY_ID_PREFIX, type Replay } from "../../model/archive/archiver.ts";
 import type { Endpoint } from "../stream/connection.ts";
 import type { Feed } from "./feed.ts";
 import { keepPersistedFields } from "./field-expiry.ts";

@@ -1,5 +1,5 @@
 /** The header and the checksum of an RDB file, and which server loads which format. Pure. */
-import { canRead, isKnown, type Release } from "../../model/rdb-format.ts";
+import { canRead, isKnown, type Release } from "../../model/servers/rdb-format.ts";
 
 export const FORMAT_BYTES = 9;
 const CHECKSUM_BYTES = 8;

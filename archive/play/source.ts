@@ -1,5 +1,5 @@
 /** What a replay plays: an archive, a file or another Redis. The player knows only this interface. */
-import type { LastWrite, Lineage, ReplayProgress } from "../../model/archive.ts";
+import type { LastWrite, Lineage, ReplayProgress } from "../../model/archive/archiver.ts";
 
 /** Every method of a source and of its plan fails with a SourceError, and ends soon after its `signal`. */
 export interface Source {

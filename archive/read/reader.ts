@@ -1,5 +1,5 @@
 /** Reads one history. It goes around objects that are damaged or were merged meanwhile, and refuses if it cannot. */
-import type { LastWrite, ReplayProgress } from "../../model/archive.ts";
+import type { LastWrite, ReplayProgress } from "../../model/archive/archiver.ts";
 import { DamagedObject, expand, type Frames, recordsOf, type StreamRecord } from "../format/blocks.ts";
 import type { Route, Step } from "../format/chain.ts";
 import { History, type Target } from "../format/history.ts";

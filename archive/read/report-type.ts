@@ -1,5 +1,5 @@
 /** What `redis-ha archive` prints. Times are in ms since 1970. */
-import type { ArchiveSummary, Span } from "../../model/archive.ts";
+import type { ArchiveSummary, Span } from "../../model/archive/archiver.ts";
 
 /** The periods, gaps and forks are those of the chosen history and of the histories before it. */
 export interface ArchiveReport extends ArchiveSummary {

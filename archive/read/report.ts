@@ -1,5 +1,5 @@
 /** Describes an archive, and checks it. */
-import type { ReplayProgress } from "../../model/archive.ts";
+import type { ReplayProgress } from "../../model/archive/archiver.ts";
 import { DamagedObject } from "../format/blocks.ts";
 import { Catalog } from "../format/catalog.ts";
 import { History } from "../format/history.ts";

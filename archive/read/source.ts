@@ -1,6 +1,6 @@
 /** An archive as the source of a replay: to a time, to its end, or following. It only reads. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { HistoryEnd, Lineage } from "../../model/archive.ts";
+import type { HistoryEnd, Lineage } from "../../model/archive/archiver.ts";
 import { type Asker, Catalog, type Undecided } from "../format/catalog.ts";
 import type { History } from "../format/history.ts";
 import { FORMAT } from "../format/limits.ts";

@@ -1,5 +1,5 @@
 /** Opens links to the pod's Redis. */
-import { isReplayId } from "../../model/archive.ts";
+import { isReplayId } from "../../model/archive/archiver.ts";
 import type { History } from "../format/history.ts";
 import { Connection, type Endpoint, LinkError } from "../stream/connection.ts";
 import { Link, type Position } from "../stream/link.ts";

@@ -1,6 +1,6 @@
 /** Notes in a group's archive where its data came from, so that a later start knows which history continues which. */
 import { hash, randomBytes } from "node:crypto";
-import { type ArchiverSettings, shortLocation } from "../../model/archive-settings.ts";
+import { type ArchiverSettings, shortLocation } from "../../model/settings/archive-settings.ts";
 import { encodeObject } from "../format/blocks.ts";
 import { keyOf, type Origin } from "../format/names.ts";
 import type { Store } from "../store/store.ts";

@@ -1,5 +1,5 @@
 /** What a recorder's status says about the store. It follows a recording without a look at the whole catalog. Pure. */
-import type { ArchiveSummary } from "../../model/archive.ts";
+import type { ArchiveSummary } from "../../model/archive/archiver.ts";
 import type { Catalog } from "../format/catalog.ts";
 import { type Entry, isPiece, type Piece } from "../format/names.ts";
 import type { Notes } from "../format/notes.ts";

@@ -3,7 +3,7 @@
  * while a base is stored, and a base outlives a break of the stream's link.
  */
 import { randomBytes } from "node:crypto";
-import type { ArchiveSummary, Recording } from "../../model/archive.ts";
+import type { ArchiveSummary, Recording } from "../../model/archive/archiver.ts";
 import { framesOfFile } from "../format/blocks.ts";
 import { History, sinceOf } from "../format/history.ts";
 import { FORMAT, MIB } from "../format/limits.ts";

@@ -1,6 +1,6 @@
-/** Carries out the handlers' orders (model/archive.ts). */
-import type { ArchiverStatus, Order } from "../../model/archive.ts";
-import type { ArchiverSettings } from "../../model/archive-settings.ts";
+/** Carries out the handlers' orders (model/archive/archiver.ts). */
+import type { ArchiverStatus, Order } from "../../model/archive/archiver.ts";
+import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
 import { type Logger, logFault } from "../../report/log.ts";
 import type { Feed } from "../play/feed.ts";
 import { FileSource } from "../play/file-source.ts";

@@ -2,10 +2,10 @@
 import { hash, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { PLAYER } from "../../model/archive.ts";
-import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import { PLAYER } from "../../model/archive/archiver.ts";
 import { TLS_FILES } from "../../model/names.ts";
-import { USER } from "../../model/users.ts";
+import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
+import { USER } from "../../model/users/separate-users.ts";
 import { Connection, type Endpoint, infoOf, LinkError, type LinkProblem } from "../stream/connection.ts";
 import { SIDECAR } from "./limits.ts";
 

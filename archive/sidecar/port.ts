@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createSecureContext, type SecureContext, TLSSocket } from "node:tls";
-import { type ArchiverStatus, archiverInfo, type Order, parseOrder } from "../../model/archive.ts";
+import { type ArchiverStatus, archiverInfo, type Order, parseOrder } from "../../model/archive/archiver.ts";
 import { Feed } from "../play/feed.ts";
 import { requestsOf } from "../play/requests.ts";
 import { SIDECAR } from "./limits.ts";

@@ -1,7 +1,7 @@
 /** Starts and stops the recorder as the orders say. A new one begins only when the former has stored its rest. */
 import { join } from "node:path";
-import type { ArchiverStatus } from "../../model/archive.ts";
-import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import type { ArchiverStatus } from "../../model/archive/archiver.ts";
+import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
 import { RECORD } from "../record/limits.ts";
 import { Recorder } from "../record/recorder.ts";
 import { removeSpool } from "../record/spool.ts";

@@ -1,7 +1,7 @@
 /** The life of the archiver, from its first client to its last piece. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ARCHIVER_PORT, type ArchiverStatus } from "../../model/archive.ts";
-import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import { ARCHIVER_PORT, type ArchiverStatus } from "../../model/archive/archiver.ts";
+import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
 import type { Logger } from "../../report/log.ts";
 import { removeOldFiles } from "../play/file-source.ts";
 import { Archiver } from "./archiver.ts";

@@ -1,6 +1,6 @@
 /** Plays the archive into a Redis that belongs to no group, to make an RDB file of a past time. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ArchiverSettings } from "../../model/archive-settings.ts";
+import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
 import { PLAY } from "../play/limits.ts";
 import { Player, type PlayerStatus } from "../play/player.ts";
 import { Connection, type Endpoint, infoOf } from "../stream/connection.ts";

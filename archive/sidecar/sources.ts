@@ -1,8 +1,8 @@
 /** Turns the archiver's settings into stores and sources. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ArchiverSettings, type RedisLocation, SECRET_FILES, shortLocation } from "../../model/archive-settings.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { type ArchiverSettings, type RedisLocation, SECRET_FILES, shortLocation } from "../../model/settings/archive-settings.ts";
 import { RedisSource } from "../play/redis-source.ts";
 import { type Source, SourceError } from "../play/source.ts";
 import { readTarget } from "../play/target.ts";

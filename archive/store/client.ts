@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSecureContext, rootCertificates } from "node:tls";
 import type { S3 } from "@aws-sdk/client-s3";
-import { SECRET_FILES, type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
+import { SECRET_FILES, type StoreLocation, shortLocation } from "../../model/settings/archive-settings.ts";
 import { StoreError } from "./errors.ts";
 import { STORE } from "./limits.ts";
 

@@ -2,7 +2,7 @@
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CompletedPart, S3 } from "@aws-sdk/client-s3";
-import { type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
+import { type StoreLocation, shortLocation } from "../../model/settings/archive-settings.ts";
 import { Client } from "./client.ts";
 import { isSilence, StoreError, storeError } from "./errors.ts";
 import { STORE } from "./limits.ts";

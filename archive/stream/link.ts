@@ -1,6 +1,6 @@
 /** The replica's side of PSYNC: the handshake, the snapshot, and the stream of commands. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ANNOUNCED_PORT } from "../../model/archive.ts";
+import { ANNOUNCED_PORT } from "../../model/archive/archiver.ts";
 import { Connection, type Endpoint } from "./connection.ts";
 import { type Segment, StreamFilter } from "./filter.ts";
 import { LINK } from "./limits.ts";

@@ -1,5 +1,5 @@
 /** The figures of the archive that need a cluster: the writes that a lost namespace costs, and the gap of a failover. */
-import { ARCHIVER } from "../../model/archive-settings.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { containerPid } from "../../scripts/cluster/containers.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
-import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import { eventually, type Pod, Pods, storeEnv } from "../../test/archive/lib/pods.ts";
 import { programOf, type Version } from "../../test/archive/lib/redis.ts";
 import { startStore } from "../../test/archive/lib/stores.ts";

@@ -1,6 +1,6 @@
 /** Checks the invariants INV1 to INV3 of bench/README.md for one run. Pure. */
-import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
-import { MAX_LAG_OVERRUN_MS, maxLagDefaultS } from "../../model/settings.ts";
+import { DOWN_AFTER_DEFAULT_MS } from "../../model/settings/annotation-table.ts";
+import { MAX_LAG_OVERRUN_MS, maxLagDefaultS } from "../../model/settings/settings.ts";
 import type { Allowed } from "./fault.ts";
 import type { Span } from "./spans.ts";
 

@@ -1,7 +1,7 @@
 /** `redis-ha backup GROUP|URL FILE [--to TIME]`: writes the data of a group or an archive to an RDB file. */
 import { Command } from "commander";
-import type { LastWrite } from "../../model/archive.ts";
-import { type StoreLocation, shortLocation } from "../../model/archive-settings.ts";
+import type { LastWrite } from "../../model/archive/archiver.ts";
+import { type StoreLocation, shortLocation } from "../../model/settings/archive-settings.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { groupName, onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { bytes, colorsFor, progress } from "../terminal.ts";

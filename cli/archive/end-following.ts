@@ -1,7 +1,8 @@
 /** `redis-ha promote GROUP`: an import or a standby leaves its source, and takes writes. */
-import { shortLocation } from "../../model/archive-settings.ts";
+
+import { isRunning, RESTORE_WORD } from "../../model/archive/restore.ts";
 import { REQUEST } from "../../model/names.ts";
-import { isRunning, RESTORE_WORD } from "../../model/restore.ts";
+import { shortLocation } from "../../model/settings/archive-settings.ts";
 import { askStatus } from "../change/follow.ts";
 import { EXIT, Problem } from "../exit.ts";
 import { restoreText } from "../status/archive-words.ts";

@@ -2,8 +2,8 @@
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Container, Pod } from "../../kube/types.ts";
-import { ARCHIVER, ARCHIVER_ENV, type ArchiveSettings, envOfSettings } from "../../model/archive-settings.ts";
 import { ENV, INJECTED, PREFIX, REDIS_PORT } from "../../model/names.ts";
+import { ARCHIVER, ARCHIVER_ENV, type ArchiveSettings, envOfSettings } from "../../model/settings/archive-settings.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
 import { bootSecurity } from "../../webhook/pod/security.ts";
 import { Problem } from "../exit.ts";

@@ -6,9 +6,9 @@
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Container, ContainerStatus, Pod, Service } from "../../kube/types.ts";
-import { ARCHIVER, type ArchiveSettings, settingsOfEnv } from "../../model/archive-settings.ts";
+import { parseRestoration, type Restoration } from "../../model/archive/restore.ts";
 import { ANNOTATION, ENV, INJECTED, LABEL, MARK } from "../../model/names.ts";
-import { parseRestoration, type Restoration } from "../../model/restore.ts";
+import { ARCHIVER, type ArchiveSettings, settingsOfEnv } from "../../model/settings/archive-settings.ts";
 import { EXIT, Problem } from "../exit.ts";
 import { resolveGroup } from "../group-argument.ts";
 import { masterServiceOf } from "../status/from-kubernetes.ts";

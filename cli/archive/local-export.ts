@@ -10,8 +10,13 @@ import { delimiter, join } from "node:path";
 import { archiveSource } from "../../archive/read/source.ts";
 import { loadScratch, snapshotOf } from "../../archive/sidecar/scratch.ts";
 import { openStore } from "../../archive/store/store.ts";
-import { type LastWrite, PLAYER } from "../../model/archive.ts";
-import { type ArchiverSettings, envOfSettings, type StoreLocation, settingsFromEnv } from "../../model/archive-settings.ts";
+import { type LastWrite, PLAYER } from "../../model/archive/archiver.ts";
+import {
+  type ArchiverSettings,
+  envOfSettings,
+  type StoreLocation,
+  settingsFromEnv,
+} from "../../model/settings/archive-settings.ts";
 import { Problem } from "../exit.ts";
 import { progress } from "../terminal.ts";
 import { ANY_SOURCE, scratchArguments } from "./export-pod.ts";

@@ -1,7 +1,7 @@
 /** What the archive's commands print. With --json, the standard output has only the result. */
 import { statSync } from "node:fs";
 import { stderr, stdin } from "node:process";
-import type { ReplayProgress } from "../../model/archive.ts";
+import type { ReplayProgress } from "../../model/archive/archiver.ts";
 import { EXIT, Problem } from "../exit.ts";
 import { bytes, colorsFor, confirm, duration, print, visibleLine } from "../terminal.ts";
 

@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
+import { isRunning, RESTORE_WORD } from "../../model/archive/restore.ts";
 import { REQUEST } from "../../model/names.ts";
-import { isRunning, RESTORE_WORD } from "../../model/restore.ts";
-import type { GroupStatus } from "../../model/status.ts";
+import type { GroupStatus } from "../../model/status/status.ts";
 import { askStatus } from "../change/follow.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";

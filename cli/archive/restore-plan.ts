@@ -1,7 +1,8 @@
 /** Says what a restore will do, or why it cannot begin. Pure. */
+
+import { isRunning } from "../../model/archive/restore.ts";
 import { REQUEST } from "../../model/names.ts";
-import { isRunning } from "../../model/restore.ts";
-import type { GroupStatus } from "../../model/status.ts";
+import type { GroupStatus } from "../../model/status/status.ts";
 import { EXIT, Problem } from "../exit.ts";
 import { restoreText } from "../status/archive-words.ts";
 import { bytes } from "../terminal.ts";

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, Pod } from "../../kube/types.ts";
-import { ARCHIVER, imageBeside } from "../../model/archive-settings.ts";
 import { DEPLOYMENT, INJECTED } from "../../model/names.ts";
+import { ARCHIVER, imageBeside } from "../../model/settings/archive-settings.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import { ephemeralArchiver } from "../../webhook/pod/archiver-container.ts";
 import { Problem } from "../exit.ts";

@@ -1,5 +1,5 @@
 /** A store's URL in the place of a group's name. */
-import { readStore, type StoreLocation } from "../../model/archive-settings.ts";
+import { readStore, type StoreLocation } from "../../model/settings/archive-settings.ts";
 import { Problem } from "../exit.ts";
 
 export const GROUP_OR_URL = "GROUP, NAMESPACE/GROUP, deploy/NAME, or s3://BUCKET/PATH with your own AWS credentials";

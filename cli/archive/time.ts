@@ -1,6 +1,7 @@
 /** Reads and writes the times of the archive's commands. */
-import { parseTime } from "../../model/archive-settings.ts";
-import { RESTORE_WORD } from "../../model/restore.ts";
+
+import { RESTORE_WORD } from "../../model/archive/restore.ts";
+import { parseTime } from "../../model/settings/archive-settings.ts";
 import { Problem } from "../exit.ts";
 import { duration } from "../terminal.ts";
 

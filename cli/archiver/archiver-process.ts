@@ -1,6 +1,6 @@
 /** Runs `redis-ha archiver run`. Handles signals and uncaught errors. */
 import { runArchiver } from "../../archive/sidecar/run.ts";
-import { settingsFromEnv } from "../../model/archive-settings.ts";
+import { settingsFromEnv } from "../../model/settings/archive-settings.ts";
 import { createLog, logFault } from "../../report/log.ts";
 
 export async function runProcess(once: boolean): Promise<never> {

@@ -10,8 +10,8 @@ import { report } from "../../archive/read/report.ts";
 import { OwnRedis } from "../../archive/sidecar/own-redis.ts";
 import { loadScratch, snapshotOf } from "../../archive/sidecar/scratch.ts";
 import { type Annotated, sourceOf, storeOf, type Wanted } from "../../archive/sidecar/sources.ts";
-import type { ReplayProgress } from "../../model/archive.ts";
-import { type ArchiverSettings, settingsFromEnv } from "../../model/archive-settings.ts";
+import type { ReplayProgress } from "../../model/archive/archiver.ts";
+import { type ArchiverSettings, settingsFromEnv } from "../../model/settings/archive-settings.ts";
 import { EXIT } from "../exit.ts";
 
 const PROGRESS_MS = 500;

@@ -4,7 +4,7 @@
  */
 
 import { REASON } from "../../model/reasons.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import { milliseconds } from "../terminal.ts";
 
 /** Clients cannot write between these two steps of a timeline. At `routed`, the Service leads to the new master. */

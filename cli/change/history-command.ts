@@ -4,7 +4,7 @@ import { Command } from "commander";
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
-import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/timeline.ts";
+import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/status/timeline.ts";
 import { Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { askHandlers } from "../handlers.ts";

@@ -2,10 +2,11 @@
  * Lists a group's changes of master, newest first. Recent changes have a timeline, with the time of each step.
  * Older changes have only a master record: an entry on the master Service with the name of the new master. Pure.
  */
-import { reasonOfChange, timelineOfRecord } from "../../model/change-reason.ts";
+
 import type { MasterRecord } from "../../model/facts.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 
 export interface Change {
   /** ISO time */

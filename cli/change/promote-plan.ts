@@ -1,7 +1,7 @@
 /** Describes the effects of a promotion that a user requests, or explains why it is not possible. Pure. */
 
-import { plural } from "../../model/plural.ts";
-import type { Candidate, GroupStatus } from "../../model/status.ts";
+import type { Candidate, GroupStatus } from "../../model/status/status.ts";
+import { plural } from "../../model/text/plural.ts";
 import { bytes, table } from "../terminal.ts";
 
 export interface PromotePlan {

@@ -2,7 +2,7 @@
  * Describes what a switchover would do, or why it is not possible. The handlers have already ranked the replicas that
  * can take over (`successors` in the status). The code is pure.
  */
-import type { GroupStatus } from "../../model/status.ts";
+import type { GroupStatus } from "../../model/status/status.ts";
 
 export interface SwitchoverPlan {
   readonly from: string;

@@ -5,7 +5,7 @@ import { selects, withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Node, Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NODE_AGENT } from "../../model/names.ts";
-import { listed } from "../../model/short.ts";
+import { listed } from "../../model/text/short.ts";
 import type { Target } from "../target.ts";
 import { type Check, finding } from "./findings.ts";
 

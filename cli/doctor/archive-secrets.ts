@@ -4,7 +4,7 @@ import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ARCHIVER } from "../../model/archive-settings.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { type Check, finding } from "./findings.ts";
 import { groupsOf, ofNewestPods } from "./group-pods.ts";
 

@@ -3,7 +3,7 @@
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, POOL } from "../../model/names.ts";
-import { claimsOf, isSibling, originalOf, type Pool, poolOf, siblingsOf, sizeOfClaim } from "../../model/pool.ts";
+import { claimsOf, isSibling, originalOf, type Pool, poolOf, siblingsOf, sizeOfClaim } from "../../model/volumes/pool.ts";
 import { type Check, finding } from "./findings.ts";
 import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
 

@@ -1,6 +1,6 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 
-import { plural } from "../../model/plural.ts";
+import { plural } from "../../model/text/plural.ts";
 import { EXIT } from "../exit.ts";
 import { type Colors, table } from "../terminal.ts";
 import { bySeverity, type Facts, type Finding } from "./findings.ts";

@@ -2,12 +2,12 @@
 import { findUninjected } from "../../handlers/watch/uninjected.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { NAMES_A_CAUSE, splitHelp } from "../../model/causes.ts";
+import { keepsMasterless } from "../../model/archive/restore.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { keepsMasterless } from "../../model/restore.ts";
-import { minReplicasFor } from "../../model/settings.ts";
-import { refusalOf, writesText } from "../../model/writes.ts";
+import { minReplicasFor } from "../../model/settings/settings.ts";
+import { NAMES_A_CAUSE, splitHelp } from "../../model/status/causes.ts";
+import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { unarmedGuards } from "../status/guard-words.ts";
 import { type Check, type Facts, finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";

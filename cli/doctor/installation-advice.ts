@@ -3,7 +3,7 @@ import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Deployment } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { listed } from "../../model/short.ts";
+import { listed } from "../../model/text/short.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 
 const ownDeployments = ({ deployments, separateHandlers }: Facts): Deployment[] =>

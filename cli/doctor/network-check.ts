@@ -5,10 +5,10 @@
 import { handlersPeers } from "../../handlers/owned/network-policy.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ARCHIVER_PORT } from "../../model/archive.ts";
-import { hasArchiver } from "../../model/archive-settings.ts";
-import { hasGuard } from "../../model/guard.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import { GUARD_PORT, HANDLERS_FOR, HANDLERS_LABELS, LABEL, SENTINEL_PORT } from "../../model/names.ts";
+import { hasGuard } from "../../model/servers/guard.ts";
+import { hasArchiver } from "../../model/settings/archive-settings.ts";
 import { type Check, finding } from "./findings.ts";
 import { type GroupPods, groupsOf } from "./group-pods.ts";
 import { blocking, blockingEgress, type End } from "./network.ts";

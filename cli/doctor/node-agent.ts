@@ -5,7 +5,7 @@ import type { DaemonSet, Pod } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { NODE_AGENT, POD_SECURITY } from "../../model/names.ts";
-import { listed, short } from "../../model/short.ts";
+import { listed, short } from "../../model/text/short.ts";
 import { POD_ANSWER, proxyPath } from "../handlers.ts";
 import type { Target } from "../target.ts";
 import { type AgentSeen, type Check, type Finding, finding, type Level, MISSING, type NodeAgentSeen } from "./findings.ts";

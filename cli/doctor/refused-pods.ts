@@ -1,8 +1,8 @@
 /** Doctor's check for workloads whose pods the API server refuses. A group without any pod has no status that could say so. Pure. */
 import type { Deployment, StatefulSet } from "../../kube/types.ts";
+import type { Workload } from "../../model/adoption/comparison.ts";
 import { adviceForRefusal } from "../../model/advice/by-words.ts";
 import { asAdvised } from "../../model/advice/kubectl.ts";
-import type { Workload } from "../../model/comparison.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { statusOf } from "./passing.ts";

@@ -2,8 +2,8 @@
 
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { mebibytes } from "../../model/pod-remarks.ts";
-import { thousandths } from "../../model/quantity.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";

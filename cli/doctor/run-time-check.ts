@@ -1,8 +1,8 @@
 /** This check of `redis-ha doctor` prints the lines that make settings and users last that only the servers' memory has. Pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { MIB } from "../../model/pod-remarks.ts";
-import { listed } from "../../model/short.ts";
+import { MIB } from "../../model/status/pod-remarks.ts";
+import { listed } from "../../model/text/short.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
 import { ofNewestPods } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";

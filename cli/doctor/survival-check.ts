@@ -1,5 +1,5 @@
 /** This check of `redis-ha doctor` repeats what the handlers say that a group would not survive. Pure. */
-import type { Risk } from "../../model/survival.ts";
+import type { Risk } from "../../model/workloads/survival.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { type Check, finding } from "./findings.ts";
 

@@ -2,7 +2,7 @@
 import type { Deployment, Pod, StatefulSet } from "../../kube/types.ts";
 import { type AdvisedWorkload, asAdvised, workloadIn } from "../../model/advice/kubectl.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
+import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import type { Facts } from "./findings.ts";
 
 export type WorkloadObject = Deployment | StatefulSet;

@@ -1,8 +1,8 @@
 /** Applies the README's one command to the manifest of a plain Redis, for `explain`. Pure. */
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { CLUSTER_NAME_LENGTH } from "../../model/annotation-table.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { CLUSTER_NAME_LENGTH } from "../../model/settings/annotation-table.ts";
 import { asObject, at, type JsonObject, objects, stringMap, strings } from "../../webhook/json.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 

@@ -1,8 +1,8 @@
 /** Parses YAML files of Kubernetes objects, and finds the pod or the pod template in each document. */
 import { readFileSync } from "node:fs";
 import { type Document, parseAllDocuments, visit } from "yaml";
-import { nearestName } from "../../model/nearest.ts";
-import { listed } from "../../model/short.ts";
+import { nearestName } from "../../model/text/nearest.ts";
+import { listed } from "../../model/text/short.ts";
 import { asObject, at, type JsonObject } from "../../webhook/json.ts";
 import { Problem } from "../exit.ts";
 

@@ -2,9 +2,9 @@
 
 import fastJsonPatch from "fast-json-patch";
 import { stringify } from "yaml";
-import { TABLE } from "../../model/annotation-table.ts";
 import { ANNOTATION, LABEL, MARK } from "../../model/names.ts";
-import { mistypedPrefixes } from "../../model/unknown-keys.ts";
+import { TABLE } from "../../model/settings/annotation-table.ts";
+import { mistypedPrefixes } from "../../model/settings/unknown-keys.ts";
 import { refusalMessage } from "../../webhook/admit.ts";
 import { asObject, asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import { NO_MEMBER } from "../../webhook/pod/job-pod.ts";

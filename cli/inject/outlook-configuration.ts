@@ -1,7 +1,7 @@
 /** Finds what the webhook cannot see in a server's configuration file, if a ConfigMap or Secret of the files has it. Pure. */
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { NEEDED_COMMANDS } from "../../model/needed-commands.ts";
+import { NEEDED_COMMANDS } from "../../model/servers/needed-commands.ts";
 import { asString, field, type JsonObject } from "../../webhook/json.ts";
 import { configFileOf, filePlaces, mountOf, type ServerInPod } from "../../webhook/pod/password-source.ts";
 import { startText } from "../../webhook/pod/plain-server.ts";

@@ -2,7 +2,7 @@
 import { type ReadKey, UnknownPassword } from "../../handlers/secrets/container-password.ts";
 import { choosePassword } from "../../handlers/secrets/password-readings.ts";
 import { ANNOTATION, secretName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { JsonObject } from "../../webhook/json.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
 import type { Foreseen } from "./foreseen.ts";

@@ -2,12 +2,12 @@
 import { isForWriting, SELECTS_OTHERS } from "../../handlers/owned/further-services.ts";
 import { listsPort, selectsWorkload } from "../../handlers/owned/master-service.ts";
 import { servesThrough } from "../../handlers/owned/other-pods.ts";
-import { leftOutMessage } from "../../handlers/policies/left-out-services.ts";
+import { leftOutMessage } from "../../handlers/policies/adoption/left-out-services.ts";
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
+import { type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/names.ts";
-import { type NamedWorkload, plainNamesOf } from "../../model/pod-hostname.ts";
 import { asObject, asString, at, type JsonObject, objects as objectsIn, stringMap } from "../../webhook/json.ts";
 import type { Foreseen } from "./foreseen.ts";
 

@@ -3,8 +3,8 @@
  * Pure.
  */
 
-import { ARCHIVER } from "../../model/archive-settings.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { asObject, asString, field } from "../../webhook/json.ts";
 import { CLI_PASSWORDS } from "../../webhook/pod/env.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";

@@ -4,7 +4,7 @@
  */
 
 import { ANNOTATION, LABEL, MARK, PREFIX } from "../../model/names.ts";
-import { nearestName } from "../../model/nearest.ts";
+import { nearestName } from "../../model/text/nearest.ts";
 import { asObject, at, type JsonObject, objects, stringMap } from "../../webhook/json.ts";
 import { NO_MEMBER, runsToItsEnd } from "../../webhook/pod/job-pod.ts";
 import { optsIn } from "../../webhook/pod/opt-in.ts";

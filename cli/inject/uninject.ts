@@ -5,9 +5,9 @@
  * container with the role sentinel.
  */
 
-import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
 import { ENV, IN_SYNC_GATE, INJECTED, LABEL, PREFIX, passwordCopyName, SENTINEL_PORT } from "../../model/names.ts";
-import { parseSettings } from "../../model/settings.ts";
+import { ARCHIVER_VOLUMES } from "../../model/settings/archive-settings.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
 import {
   asArray,
   asObject,

@@ -2,8 +2,8 @@
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
-import { ARCHIVER } from "../../model/archive-settings.ts";
 import { ENV, INJECTED, LABEL } from "../../model/names.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { variablesOf } from "../archive/group.ts";
 import { handlerPods, noHandlers } from "../handlers.ts";
 import type { GroupName, Target } from "../target.ts";

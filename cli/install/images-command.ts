@@ -91,7 +91,7 @@ export function planImages(context: string, { registry, tool, nodeAgent }: Omit<
   };
 }
 
-/** Unlike model/shell.ts, this quotes every word: the folder is the user's own, and may contain spaces. */
+/** Unlike model/text/shell.ts, this quotes every word: the folder is the user's own, and may contain spaces. */
 const lineOf = (words: readonly string[]): string =>
   words.map((word) => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
 

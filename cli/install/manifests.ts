@@ -2,8 +2,8 @@
 
 import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { imageBeside } from "../../model/archive-settings.ts";
 import { GROUPS_ROLE, SCALE_ROLE } from "../../model/names.ts";
+import { imageBeside } from "../../model/settings/archive-settings.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { withNodeAgent } from "./node-agent.ts";

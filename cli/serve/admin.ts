@@ -6,7 +6,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import fastify, { type FastifyInstance } from "fastify";
 import { groupStatus } from "../../handlers/status/group-status.ts";
-import { STATUS_VERSION, type StatusAnswer } from "../../model/status.ts";
+import { STATUS_VERSION, type StatusAnswer } from "../../model/status/status.ts";
 import { servePage } from "../../page/server/routes.ts";
 import { type PageSource, REUSE_FACTOR } from "../../page/server/server-sent-events.ts";
 import type { Metrics } from "../../report/metrics.ts";

@@ -1,5 +1,5 @@
 /** Says how a group changes its master, and why. Pure. */
-import type { Announcement } from "../../model/announcement.ts";
+import type { Announcement } from "../../model/servers/announcement.ts";
 
 const WAY = {
   hello: "a new master is announced with a hello message",

@@ -1,6 +1,6 @@
 /** A group's archive and its restore in words. Pure. */
-import type { Phase } from "../../model/restore.ts";
-import type { ArchiveStatus, RestoreStatus } from "../../model/status.ts";
+import type { Phase } from "../../model/archive/restore.ts";
+import type { ArchiveStatus, RestoreStatus } from "../../model/status/status.ts";
 import { progressText } from "../archive/output.ts";
 import { iso, withAge } from "../archive/time.ts";
 import { bytes, duration } from "../terminal.ts";

@@ -1,6 +1,7 @@
 /** The first line of a group's status: its state, whether a write works, and what it survives. Pure. */
-import { isAtRisk, survivalText } from "../../model/survival.ts";
-import { refusalOf, writesText } from "../../model/writes.ts";
+
+import { refusalOf, writesText } from "../../model/status/writes.ts";
+import { isAtRisk, survivalText } from "../../model/workloads/survival.ts";
 import type { Colors } from "../terminal.ts";
 import type { PrintedGroup } from "./printed.ts";
 

@@ -1,7 +1,7 @@
 /** Converts a group's status from the handlers into the form that `redis-ha status` prints, without side effects. */
-import { reasonOfChange, timelineOfRecord } from "../../model/change-reason.ts";
-import { remarksOf } from "../../model/pod-remarks.ts";
-import type { GroupStatus, MemberStatus } from "../../model/status.ts";
+import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
+import { remarksOf } from "../../model/status/pod-remarks.ts";
+import type { GroupStatus, MemberStatus } from "../../model/status/status.ts";
 import { duration } from "../terminal.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 

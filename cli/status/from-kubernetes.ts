@@ -9,7 +9,7 @@ import { podFact } from "../../handlers/watch/pod-fact.ts";
 import { settingsPod } from "../../handlers/watch/valid-settings.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK } from "../../model/names.ts";
-import { kubeletStatus, remarksOf } from "../../model/pod-remarks.ts";
+import { kubeletStatus, remarksOf } from "../../model/status/pod-remarks.ts";
 import type { GroupName } from "../target.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 

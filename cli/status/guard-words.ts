@@ -3,8 +3,8 @@
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { listed } from "../../model/short.ts";
-import type { GuardStatus } from "../../model/status.ts";
+import type { GuardStatus } from "../../model/status/status.ts";
+import { listed } from "../../model/text/short.ts";
 import type { PrintedPod } from "./printed.ts";
 
 export interface Unarmed {

@@ -3,7 +3,8 @@
  * or from Kubernetes objects alone.
  */
 
-import type { Announcement } from "../../model/announcement.ts";
+import type { Announcement } from "../../model/servers/announcement.ts";
+import type { Work } from "../../model/servers/work.ts";
 import type {
   ArchiveStatus,
   GroupState,
@@ -13,11 +14,10 @@ import type {
   Passing,
   RestoreStatus,
   RunTimeStatus,
-} from "../../model/status.ts";
-import type { Survival } from "../../model/survival.ts";
-import type { Timeline } from "../../model/timeline.ts";
-import type { Work } from "../../model/work.ts";
-import type { Intended, Writes } from "../../model/writes.ts";
+} from "../../model/status/status.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
+import type { Intended, Writes } from "../../model/status/writes.ts";
+import type { Survival } from "../../model/workloads/survival.ts";
 
 /** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
 export type Source = "handlers" | "kubernetes";

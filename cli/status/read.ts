@@ -3,9 +3,9 @@
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { LABEL } from "../../model/names.ts";
-import type { GroupStatus } from "../../model/status.ts";
+import type { GroupStatus } from "../../model/status/status.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
 import { Problem } from "../exit.ts";
 import { askHandlers } from "../handlers.ts";
 import type { GroupName, Target } from "../target.ts";

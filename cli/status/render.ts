@@ -1,17 +1,17 @@
 /** Formats the status of groups as lines of text. Pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { NAMES_A_CAUSE, withHelp } from "../../model/causes.ts";
-import { memoryText } from "../../model/pod-remarks.ts";
+import { keepsMasterless } from "../../model/archive/restore.ts";
 import { levelOf, REASON } from "../../model/reasons.ts";
-import { keepsMasterless } from "../../model/restore.ts";
-import { listed } from "../../model/short.ts";
-import { isBehind } from "../../model/status.ts";
-import { meaningOf } from "../../model/step-meanings.ts";
-import type { Risk } from "../../model/survival.ts";
-import type { Timeline } from "../../model/timeline.ts";
-import { workText } from "../../model/work.ts";
-import { refusalOf, writesText } from "../../model/writes.ts";
+import { workText } from "../../model/servers/work.ts";
+import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
+import { memoryText } from "../../model/status/pod-remarks.ts";
+import { isBehind } from "../../model/status/status.ts";
+import { meaningOf } from "../../model/status/step-meanings.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
+import { refusalOf, writesText } from "../../model/status/writes.ts";
+import { listed } from "../../model/text/short.ts";
+import type { Risk } from "../../model/workloads/survival.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
 import { announcementText } from "./announcement-words.ts";
 import { archiveText, restoreText } from "./archive-words.ts";

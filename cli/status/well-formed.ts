@@ -4,7 +4,7 @@
  */
 import { Compile } from "typebox/schema";
 import { MAX_NAME_LENGTH } from "../../model/names.ts";
-import type { GroupStatus } from "../../model/status.ts";
+import type { GroupStatus } from "../../model/status/status.ts";
 
 const text = { type: "string" };
 /** The length is limited, because one very long name would widen every row of a printed table. */

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # user_settings, draft, dir, input and value come from server.sh and config.sh
 # Says in the boot report what the user's configuration has. With that, the handlers can tell a change of the
-# configuration from a change that a client made at run time. model/start-checksums.ts reads these fields.
+# configuration from a change that a client made at run time. model/servers/start-checksums.ts reads these fields.
 
 # checksums FIELD [PREFIX]: reads lines, and prints ` FIELD=PREFIX` with the checksum of each line's first word. For the
 # fields `users` and `acl`, the checksum of the whole line follows each. Those of `acl` are twice as long. Prints nothing

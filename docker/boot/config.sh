@@ -113,7 +113,7 @@ $1 "}
 }
 
 # boot_report: prints the state of the data files before the server changes them, and some settings. The handlers read
-# this report from the server's parameter `syslog-ident` (model/boot-report.ts).
+# this report from the server's parameter `syslog-ident` (model/servers/boot-report.ts).
 boot_report() {
   data_files
   setting replica-priority 100

@@ -4,7 +4,7 @@
 
 # A pod may not ask the API server which pods end, so each hook says it in a setting of its server. This setting has no
 # effect without Redis Cluster, the handlers never copy it, and it ends with the process. The handlers read it too
-# (model/stopping.ts).
+# (handlers/model/stopping.ts).
 ENDING_MARK=cluster-announce-bus-port
 # The pod's preStop hook runs.
 MARK_ENDING=1
@@ -54,7 +54,7 @@ lasting_files() {
 cannot_save() { own info persistence | grep -Eq '^(rdb_last_bgsave|aof_last_write)_status:err'; }
 
 # Prints `IP PORT HAS_COPY` for each replica that this server lists, except the archiver. A master calls a replica
-# online while it still loads, so only an acknowledged offset counts (listedHasCopy in model/data-state.ts). Unlike the
+# online while it still loads, so only an acknowledged offset counts (listedHasCopy in model/servers/data-state.ts). Unlike the
 # handlers, the hook does not know whether a replica lives, so it also demands a recent acknowledgement.
 listed_replicas() {
   own info replication | tr -d '\r' | awk -F , '

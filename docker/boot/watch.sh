@@ -415,7 +415,7 @@ protect_writes() {
   fi
 }
 
-# The handlers raise min-replicas-max-lag while the replicas are blocked (handlers/policies/busy-replicas.ts). That must
+# The handlers raise min-replicas-max-lag while the replicas are blocked (handlers/policies/replication/busy-replicas.ts). That must
 # not outlive them.
 restore_max_lag() {
   is_protected=no
@@ -460,7 +460,7 @@ finish_hold() {
 }
 
 # raise_min_replicas ROLE VALUE: raises min-replicas-to-write to half of the online replicas (minReplicasFor in
-# model/settings.ts), so that this master stops if it is cut off. Only the handlers know when it may fall.
+# model/settings/settings.ts), so that this master stops if it is cut off. Only the handlers know when it may fall.
 raise_min_replicas() {
   min_replicas_may_rise || return 0
   [ "$2" -le "$highest" ] || highest=$2

@@ -54,7 +54,7 @@ static struct peer peers[MAX_PEERS];
 static int peer_count;
 /* How many peers a master must reach to take writes. 0: the guard never pauses. */
 static int needed;
-/* Why `needed` is 0: one of the words of GUARD_STATES in model/guard.ts. */
+/* Why `needed` is 0: one of the words of GUARD_STATES in model/servers/guard.ts. */
 static char obstacle[32] = "starting";
 static long changed_at, closed_at;
 static char *own_ip, *port;

@@ -27,7 +27,7 @@ static struct {
 } hold;
 
 /*
- * The handlers read the guard's state at the end of proc-title-template (model/guard.ts). That setting only names the
+ * The handlers read the guard's state at the end of proc-title-template (model/servers/guard.ts). That setting only names the
  * process, and lasts as long as the server.
  */
 #define TITLE_MARK " guard="

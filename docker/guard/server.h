@@ -25,7 +25,7 @@ void talk_to_server(bool is_urgent, bool can_arm, replication_reader *read_repli
 /* Sets the state that talk_to_server stores: `armed`, or why the guard is not armed. */
 void show_state(const char *state, int connected, int peers);
 
-/* Sets the standing that talk_to_server stores: one of the words of GUARD_STANDINGS in model/guard.ts. */
+/* Sets the standing that talk_to_server stores: one of the words of GUARD_STANDINGS in model/servers/guard.ts. */
 void show_standing(const char *standing);
 
 /* Lets the next talk_to_server ask often enough for has_replied_lately. */

@@ -6,13 +6,13 @@ import { TLS_REPLICATION } from "../../model/names.ts";
 import type { AdoptAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, type Server, serverOf } from "./context.ts";
-import { promoteCopy } from "./copy.ts";
 import { copyLateUsers } from "./copy-users.ts";
 import { isDemoted } from "./demote.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Pause } from "./pause.ts";
 import { replicationOf } from "./replication-info.ts";
 import { retireLeft } from "./retire.ts";
+import { promoteCopy } from "./sync-with-plain.ts";
 import { type NotPromoted, type Paused, type Promoted, transfer } from "./transfer.ts";
 
 export async function adopt(context: ActContext, { member, outsider, epoch, after }: AdoptAction): Promise<ActResult> {

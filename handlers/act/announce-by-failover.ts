@@ -4,9 +4,9 @@
  * epoch. The policy `priorities` restores the priorities.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { LAST_PRIORITY } from "../../model/announcement.ts";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
+import { LAST_PRIORITY } from "../../model/servers/announcement.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type Choice, choiceOf, type ReplicaSeen, replicasSeen } from "../observe/sentinel-choice.ts";

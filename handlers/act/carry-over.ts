@@ -1,13 +1,13 @@
 /** Gives the server that is to take over the settings and users of the old one, and reports what is lost. */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
-import { isRole, printableName } from "../../model/acl-users.ts";
-import { type CarriedRecord, configurationLine, MAX_CARRIED } from "../../model/carried.ts";
-import type { Difference } from "../../model/comparison.ts";
+import { type CarriedRecord, configurationLine, MAX_CARRIED } from "../../model/adoption/carried.ts";
+import type { Difference } from "../../model/adoption/comparison.ts";
 import { MARK } from "../../model/names.ts";
 import type { CarryOverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { listed, short } from "../../model/short.ts";
+import { listed, short } from "../../model/text/short.ts";
+import { isRole, printableName } from "../../model/users/acl-users.ts";
 import { attemptsAt, type CarryAttempts } from "../observe/carry-attempts.ts";
 import { isRefusal } from "../observe/refusal.ts";
 import type { Link } from "../redis/link.ts";

@@ -3,7 +3,7 @@ import type { Kube } from "../../kube/client.ts";
 import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MemberFact } from "../../model/facts.ts";
 import type { Reason } from "../../model/reasons.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../redis/link.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";

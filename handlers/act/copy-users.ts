@@ -1,6 +1,11 @@
 /** Gives a server the ACL users of another one. No message shows a user's rules, because they contain password hashes. */
 
-import { haveSamePermissions, withoutRemovedCommands } from "../../model/acl-rules.ts";
+import type { RedisUp } from "../../model/facts.ts";
+import { ownRedis } from "../../model/members.ts";
+import type { CopyUsersAction } from "../../model/plan.ts";
+import { REASON } from "../../model/reasons.ts";
+import { listed, short } from "../../model/text/short.ts";
+import { haveSamePermissions, withoutRemovedCommands } from "../../model/users/acl-rules.ts";
 import {
   commandFor,
   DEFAULT_USER,
@@ -11,13 +16,8 @@ import {
   type UserChange,
   type UserRules,
   userChanges,
-} from "../../model/acl-users.ts";
-import type { RedisUp } from "../../model/facts.ts";
-import { isManagedUser } from "../../model/managed-users.ts";
-import { ownRedis } from "../../model/members.ts";
-import type { CopyUsersAction } from "../../model/plan.ts";
-import { REASON } from "../../model/reasons.ts";
-import { listed, short } from "../../model/short.ts";
+} from "../../model/users/acl-users.ts";
+import { isManagedUser } from "../model/managed-users.ts";
 import { isRefusal } from "../observe/refusal.ts";
 import { ALL_USERS, readUsers } from "../observe/users-reader.ts";
 import type { Link } from "../redis/link.ts";

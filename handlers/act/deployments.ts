@@ -2,7 +2,7 @@
 import { PATH } from "../../kube/paths.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GrowAction, RenewDeadlineAction } from "../../model/workloads.ts";
+import type { GrowAction, RenewDeadlineAction } from "../../model/workloads/workloads.ts";
 import type { ActContext, ActResult } from "./context.ts";
 import { patched } from "./marks.ts";
 

@@ -1,4 +1,4 @@
-/** Closes the connections that write to a replica (policies/stray-writers.ts). */
+/** Closes the connections that write to a replica (policies/routing/stray-writers.ts). */
 import type { DisconnectWritersAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { NAMES } from "../../model/timing.ts";

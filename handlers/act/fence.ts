@@ -1,9 +1,10 @@
 /** Demotes a second writable server at once, and reports how many bytes of writes are lost. */
-import { isHeld } from "../../model/hold.ts";
+
 import { ownRedis } from "../../model/members.ts";
 import type { FenceAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
+import { isHeld } from "../model/hold.ts";
 import { type ActContext, type ActResult, DONE, failed, knownAddressOf, NOT_LEADING, redisLink, refused } from "./context.ts";
 import { cutLate, cutUnlessMaster, untilRouted } from "./cut.ts";
 import { demote, isDemoted } from "./demote.ts";

@@ -5,7 +5,7 @@
 import { ownRedis } from "../../model/members.ts";
 import type { HandoverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
+import { listed } from "../../model/text/short.ts";
 import {
   type ActContext,
   type ActResult,

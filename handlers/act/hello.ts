@@ -4,12 +4,12 @@
  * (sentinel.c, sentinelProcessHelloMessage). So a hello never undoes a newer election.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isHelloRefusal } from "../../model/announcement.ts";
 import type { Address, MemberFact, Monitored, PeerSeen } from "../../model/facts.ts";
-import type { SentinelAnswer } from "../../model/hold.ts";
 import { sameAddress } from "../../model/members.ts";
-import { copyOf } from "../../model/short.ts";
+import { isHelloRefusal } from "../../model/servers/announcement.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { SENTINELS } from "../../model/timing.ts";
+import type { SentinelAnswer } from "../model/hold.ts";
 import { HELLO_CHANNEL, helloCheckOf } from "../observe/hello-check.ts";
 import { flatFields } from "../observe/replies.ts";
 import { LinkError } from "../redis/calls.ts";

@@ -10,7 +10,7 @@ import type { Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK } from "../../model/names.ts";
-import { mergeTimelines, packTimelines, type Timeline, type TimelineStep, unpackTimelines } from "../../model/timeline.ts";
+import { mergeTimelines, packTimelines, type Timeline, type TimelineStep, unpackTimelines } from "../../model/status/timeline.ts";
 
 export type { Timeline };
 

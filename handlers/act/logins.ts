@@ -1,11 +1,11 @@
 /**
  * Reads and changes the passwords that a Redis or a Sentinel accepts and uses. The steps come from
- * policies/password.ts.
+ * policies/users/password.ts.
  */
 import { createHash } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
-import type { Login } from "../../model/login.ts";
 import { lastAnswer } from "../../model/members.ts";
+import type { Login } from "../model/login.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { flatFields } from "../observe/replies.ts";
 import type { Link } from "../redis/link.ts";

@@ -5,12 +5,12 @@
 
 import { isConflict, isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
-import type { RecordTuningAction } from "../../model/copy-actions.ts";
 import type { MasterRecord } from "../../model/facts.ts";
-import { joinedClaimsText } from "../../model/joined-claims.ts";
 import { GIVEN_UP, IN_SYNC_GATE, LABEL, MARK, MAY_END, REQUEST } from "../../model/names.ts";
 import type { ClaimAction, MarkPodAction, MarkServiceAction, RecordClaimsAction, RestoreRecordAction } from "../../model/plan.ts";
 import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
+import type { RecordTuningAction } from "../../model/servers/full-sync-actions.ts";
+import { joinedClaimsText } from "../../model/volumes/joined-claims.ts";
 import { haltText } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { masterRecordOf } from "./route-service.ts";

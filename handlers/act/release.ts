@@ -3,15 +3,15 @@
  * group's last pod, which is terminating.
  */
 import type { ReleaseAction } from "../../model/plan.ts";
-import { isSibling, originalOf } from "../../model/pool.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
+import { isSibling, originalOf } from "../../model/volumes/pool.ts";
 import { recordReturn } from "../pool/claims.ts";
 import { type ActContext, type ActResult, DONE, refused, serverOf } from "./context.ts";
-import { promoteCopy } from "./copy.ts";
 import { copyLateUsers } from "./copy-users.ts";
 import { giveBack } from "./give-back.ts";
 import { Stopwatch } from "./keep-timeline.ts";
+import { promoteCopy } from "./sync-with-plain.ts";
 import { type NotPromoted, type Paused, type Promoted, transfer } from "./transfer.ts";
 
 export async function release(context: ActContext, { member, outsider }: ReleaseAction): Promise<ActResult> {

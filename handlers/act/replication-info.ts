@@ -2,7 +2,7 @@
  * Reads INFO for an action, and returns only a few short fields. The result must be small, because no
  * memory budget counts it and an action may keep it during a long wait.
  */
-import { copyOf } from "../../model/short.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { infoFields } from "../observe/replies.ts";
 import type { Link } from "../redis/link.ts";
 

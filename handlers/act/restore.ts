@@ -1,10 +1,10 @@
 /** The actions of the archive: orders to archivers, and the steps of a restore. */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
+import { NO_MASTER } from "../../model/archive/restore.ts";
 import { redisUp, sameAddress } from "../../model/members.ts";
 import { MARK, REQUEST } from "../../model/names.ts";
 import type { MarkRestorationAction, OrderAction, ReplicateAction, StopWritesAction, UnmonitorAction } from "../../model/plan.ts";
-import { NO_MASTER } from "../../model/restore.ts";
 import { SENTINELS, TRANSFER } from "../../model/timing.ts";
 import {
   type ActContext,

@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { memberAt, ownRedis } from "../../model/members.ts";
-import { minReplicasOf } from "../../model/min-replicas.ts";
-import { isEnding } from "../../model/stopping.ts";
 import { TRANSFER } from "../../model/timing.ts";
+import { minReplicasOf } from "../model/min-replicas.ts";
+import { isEnding } from "../model/stopping.ts";
 import type { ActContext, Server } from "./context.ts";
 import { Pause } from "./pause.ts";
 import { replicationOf } from "./replication-info.ts";

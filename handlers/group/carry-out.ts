@@ -6,13 +6,13 @@ import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import { FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { ACTIONS, act } from "../act/actions.ts";
 import { type ActContext, type ActResult, messageOf } from "../act/context.ts";
 import { keepTimeline } from "../act/keep-timeline.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import { nextTryAfterMs } from "../policies/attempts.ts";
+import { nextTryAfterMs } from "../policies/failover/attempts.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 

@@ -1,19 +1,19 @@
-/** Reads the two servers of an adoption or a release, and their pods, and has them compared (policies/compare-servers.ts). */
+/** Reads the two servers of an adoption or a release, and their pods, and has them compared (policies/adoption/compare-servers.ts). */
 
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import type { Comparison, ComparisonResult, ServerStart } from "../../model/comparison.ts";
+import type { Comparison, ComparisonResult, ServerStart } from "../../model/adoption/comparison.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
-import { isManagedUser } from "../../model/managed-users.ts";
 import type { ComparedServer } from "../../model/plan.ts";
 import { messageOf } from "../act/context.ts";
+import { isManagedUser } from "../model/managed-users.ts";
 import { attemptsAt } from "../observe/carry-attempts.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { readProfile } from "../observe/server-profile.ts";
-import { compareServers } from "../policies/compare-servers.ts";
-import { type CopyPair, copyPair } from "../policies/copy-pair.ts";
+import { compareServers } from "../policies/adoption/compare-servers.ts";
+import { type CopyPair, copyPair } from "../policies/adoption/server-pair.ts";
 import { serverStart } from "../watch/server-start.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";

@@ -15,8 +15,8 @@ import type { ObjectWatch } from "../../kube/watch.ts";
 import { memoizeByVersion, readOnce } from "../../model/derived.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { budgetName, MARK, networkPolicyName, sentinelBudgetName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { unpackTimelines } from "../../model/timeline.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { unpackTimelines } from "../../model/status/timeline.ts";
 import { type Logger, logFault } from "../../report/log.ts";
 import { budgetFacts } from "../owned/budget-facts.ts";
 import { isSecondName, withTakenService } from "../owned/existing-service.ts";
@@ -32,7 +32,7 @@ import { podFact } from "../watch/pod-fact.ts";
 import type { ProxyWatch } from "../watch/proxy-watch.ts";
 import { rivalsOf } from "../watch/rivals.ts";
 import { settingsPod, withLastValid } from "../watch/valid-settings.ts";
-import { podRef, type WorkloadRefs } from "../watch/workloads.ts";
+import { podRef, type WorkloadRefs } from "../watch/workload-refs.ts";
 import type { GroupSource } from "./source.ts";
 
 /** The watches and caches that all groups share. */

@@ -5,17 +5,17 @@
 
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts, MemberFact, PodFact, ServiceFact } from "../../model/facts.ts";
-import { separateLost } from "../../model/lost-pods.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
 import { masterName } from "../../model/names.ts";
 import type { Plan } from "../../model/plan.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { mergeTimelines, type Timeline } from "../../model/timeline.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { mergeTimelines, type Timeline } from "../../model/status/timeline.ts";
 import { ARCHIVING, FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
 import { pauseState } from "../act/pause.ts";
 import { Schedule } from "../limits/schedule.ts";
 import { groupLookups } from "../lookups/index.ts";
 import { lookUpStillServing } from "../lookups/still-serving.ts";
+import { separateLost } from "../model/lost-pods.ts";
 import { GroupLinks } from "../observe/group-links.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { decide } from "../policies/decide.ts";

@@ -7,7 +7,7 @@ import type { ObjectRef } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { Notice } from "../../model/plan.ts";
 import { HALTED, REASON, type Reason, WARNING } from "../../model/reasons.ts";
-import { short } from "../../model/short.ts";
+import { short } from "../../model/text/short.ts";
 import type { ReportKind } from "../limits/output-budget.ts";
 import type { GroupOptions } from "./source.ts";
 

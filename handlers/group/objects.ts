@@ -1,11 +1,11 @@
 /** Prepares a group for each round: makes sure that its Secret and Services exist, and reads its password. */
 import { getServers } from "node:dns";
-import { BackgroundTask } from "../../model/background-task.ts";
 import type { GroupFacts, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { messageOf } from "../act/context.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
 import { FurtherServices } from "../owned/further-services.ts";
@@ -15,10 +15,10 @@ import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
 import type { UserCredential } from "../redis/redis-client.ts";
 import { GroupTls } from "../secrets/certificates.ts";
+import { GroupUsers } from "../secrets/group-users.ts";
 import { GroupPasswords } from "../secrets/passwords.ts";
 import { GroupSecret } from "../secrets/secret.ts";
 import { SystemSecret } from "../secrets/system-secret.ts";
-import { GroupUsers } from "../secrets/users.ts";
 import { invalidSettingsNotice } from "../watch/valid-settings.ts";
 import { answerMisplacedRequests } from "./misplaced-requests.ts";
 import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";

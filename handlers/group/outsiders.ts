@@ -8,11 +8,11 @@ import { redisMembers } from "../../model/members.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import { hasOwnData, mayBeOutside } from "../policies/adopt.ts";
-import { plainPodIsCurrent } from "../policies/newest-claim.ts";
-import { haveAllRestarted } from "../policies/replaced-claims.ts";
-import { mayHaveStartedOver } from "../policies/start-over.ts";
-import type { OutsiderPods } from "../watch/workloads.ts";
+import { hasOwnData, mayBeOutside } from "../policies/adoption/adopt.ts";
+import { plainPodIsCurrent } from "../policies/recovery/newest-claim.ts";
+import { haveAllRestarted } from "../policies/recovery/replaced-claims.ts";
+import { mayHaveStartedOver } from "../policies/recovery/start-over.ts";
+import type { OutsiderPods } from "../watch/workload-refs.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 

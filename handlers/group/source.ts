@@ -2,13 +2,13 @@
 
 import type { Kube } from "../../kube/client.ts";
 import type { EndpointSlice, ObjectRef, Service } from "../../kube/types.ts";
-import type { FailedCreate } from "../../model/causes.ts";
 import type { ClaimFact, GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import type { PlacementFacts, SpreadMemory } from "../../model/survival.ts";
-import type { Timeline } from "../../model/timeline.ts";
-import type { WorkloadsWant } from "../../model/writes.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import type { FailedCreate } from "../../model/status/causes.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
+import type { WorkloadsWant } from "../../model/status/writes.ts";
+import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
@@ -24,7 +24,7 @@ import type { AddressState } from "../redis/address-owner.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Rival } from "../watch/rivals.ts";
-import type { OutsiderPods } from "../watch/workloads.ts";
+import type { OutsiderPods } from "../watch/workload-refs.ts";
 
 /** Gives a group's loop access to the data of the Kubernetes watches. */
 export interface GroupSource {

@@ -3,20 +3,20 @@
  * conflicts. No round waits for the API server, so a failover never does.
  */
 import { createHash } from "node:crypto";
-import { DEFAULT_USER, printableName } from "../../model/acl-users.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { BYTES } from "../../model/limits/size.ts";
 import { passwordKeyName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
-import type { UserRecord } from "../../model/user-record.ts";
+import { listed } from "../../model/text/short.ts";
+import { DEFAULT_USER, printableName } from "../../model/users/acl-users.ts";
+import type { UserRecord } from "../../model/users/user-record.ts";
 import { messageOf } from "../act/context.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import type { ReplyMemory } from "../limits/reply-memory.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import { findMaster } from "../policies/find-master.ts";
-import { readServers, type Situation, type UserConflict, updateUserRecord } from "../policies/update-user-record.ts";
+import { readServers, type Situation, type UserConflict, updateUserRecord } from "../policies/users/update-user-record.ts";
 import { hasKeptUsers, readKeptUsers, writeKeptUsers } from "../secrets/kept-users.ts";
 import { plainText } from "../secrets/user-record-text.ts";
 import type { GroupNotifier } from "./notifier.ts";

@@ -1,11 +1,11 @@
 /** Reports that clients go on writing to a replica, with the Services that lead there. */
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { withHelp } from "../../model/causes.ts";
 import type { GroupFacts, GroupId, WayToReplica } from "../../model/facts.ts";
 import { ifRead } from "../../model/lookup.ts";
 import { replicasServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
+import { withHelp } from "../../model/status/causes.ts";
+import { listed } from "../../model/text/short.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import type { GroupOptions } from "./source.ts";
 

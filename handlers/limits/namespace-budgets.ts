@@ -11,7 +11,7 @@ import type { Reporter } from "../../report/report.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { NamespaceTls } from "../tls/namespace-tls.ts";
 import { TlsSupervisor } from "../tls/supervisor.ts";
-import { podRef } from "../watch/workloads.ts";
+import { podRef } from "../watch/workload-refs.ts";
 import { CertificateMemory } from "./certificate-memory.ts";
 import { CpuBudget } from "./cpu-budget.ts";
 import { OutputBudget } from "./output-budget.ts";

@@ -6,8 +6,8 @@
 import type { Kube } from "../../kube/client.ts";
 import type { Pod } from "../../kube/types.ts";
 import { MAX_NAME_LENGTH } from "../../model/names.ts";
-import type { WorkloadFact, WorkloadName } from "../../model/workloads.ts";
-import type { WorkloadsWant } from "../../model/writes.ts";
+import type { WorkloadsWant } from "../../model/status/writes.ts";
+import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import { findWorkload } from "./workloads.ts";
 
 /**

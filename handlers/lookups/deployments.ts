@@ -3,7 +3,7 @@ import type { GroupFacts } from "../../model/facts.ts";
 import { ifRead, type Unread } from "../../model/lookup.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
-import type { WorkloadFact } from "../../model/workloads.ts";
+import type { WorkloadFact } from "../../model/workloads/workloads.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { mayGrowSoon, singlePods } from "../policies/workloads/growth.ts";
 import { loneMaster } from "../policies/workloads/leaving.ts";

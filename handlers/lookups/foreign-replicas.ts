@@ -2,13 +2,13 @@
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import type { GroupFacts } from "../../model/facts.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { redisUp } from "../../model/members.ts";
-import type { ForeignReplica } from "../../model/other-controllers.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
+import type { ForeignReplica } from "../../model/workloads/other-controllers.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import { deploymentName } from "../pool/state.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { hasEnded } from "../watch/pod-fact.ts";

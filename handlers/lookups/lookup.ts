@@ -2,9 +2,10 @@
  * A lookup is a read that is too slow for a round. A round starts it, and a later round gets its answer as a fact. A lookup
  * never writes and never reports.
  */
-import { BackgroundTask } from "../../model/background-task.ts";
+
 import type { Unread } from "../../model/lookup.ts";
 import type { Logger } from "../../report/log.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 
 /** The `maxAgeMs` of an answer that holds for its whole occasion. */
 export const ONCE = Number.MAX_SAFE_INTEGER;

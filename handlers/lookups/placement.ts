@@ -5,8 +5,8 @@ import { withLabels } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { DEPLOYMENT, handlersName, OWN_LABELS } from "../../model/names.ts";
-import type { Move, MoveCheck, OwnPods, PlacementFacts, SpreadMemory } from "../../model/survival.ts";
 import { SPREAD } from "../../model/timing.ts";
+import type { Move, MoveCheck, OwnPods, PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 import { checkMoves } from "./check-moves.ts";
 

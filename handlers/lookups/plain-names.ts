@@ -1,6 +1,7 @@
 /** Reads from a workload by which names clients could reach its plain Redis. */
+
+import { asPlainNames, type PlainNames, UNKNOWN_NAMES } from "../../model/adoption/pod-hostname.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { asPlainNames, type PlainNames, UNKNOWN_NAMES } from "../../model/pod-hostname.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { findWorkload } from "./workloads.ts";
 

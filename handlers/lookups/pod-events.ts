@@ -5,13 +5,13 @@
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent } from "../../kube/types.ts";
-import type { Obstacle } from "../../model/causes.ts";
 import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
+import type { Obstacle } from "../../model/status/causes.ts";
 import { CAUSES } from "../../model/timing.ts";
 import type { GroupOptions } from "../group/source.ts";
-import { mayBeProbe, restartByKubelet } from "../policies/kills.ts";
-import { VAGUE } from "../policies/stalls.ts";
+import { mayBeProbe, restartByKubelet } from "../policies/diagnosis/kills.ts";
+import { VAGUE } from "../policies/diagnosis/stalls.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { LookupOfEach, type Need, ONCE } from "./lookup.ts";
 

@@ -5,7 +5,6 @@ import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupFacts, PodFact, WayToReplica } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { countStrayWrites, NO_STRAY_WRITES, type StrayWrites, writtenReplica } from "../../model/stray-writes.ts";
 import { NAMES } from "../../model/timing.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { isForReading, keepsAllPods, selectsOthers } from "../owned/existing-service.ts";
@@ -13,6 +12,7 @@ import { masterServers } from "../owned/further-services.ts";
 import { isHeadless, listsPort } from "../owned/master-service.ts";
 import { MAX_ORIGINAL_LABELS } from "../service/service-fact.ts";
 import { Lookup } from "./lookup.ts";
+import { countStrayWrites, NO_STRAY_WRITES, type StrayWrites, writtenReplica } from "./stray-writes.ts";
 
 /** A tenant can create thousands of Services. */
 const MAX = { services: 4, page: 100 } as const;

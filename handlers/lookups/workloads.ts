@@ -6,12 +6,12 @@ import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Deployment, StatefulSet } from "../../kube/types.ts";
-import { TABLE } from "../../model/annotation-table.ts";
-import { isRollingOut, pendingReplicas } from "../../model/growth.ts";
+import { isRollingOut, pendingReplicas } from "../../model/adoption/growth.ts";
+import { workloadNamesOf } from "../../model/adoption/pod-hostname.ts";
 import { ANNOTATION, LABEL, MAX_NAME_LENGTH, PREFIX } from "../../model/names.ts";
-import { workloadNamesOf } from "../../model/pod-hostname.ts";
-import { short } from "../../model/short.ts";
-import type { WorkloadFact, WorkloadName } from "../../model/workloads.ts";
+import { TABLE } from "../../model/settings/annotation-table.ts";
+import { short } from "../../model/text/short.ts";
+import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 
 const PATH_OF = { Deployment: PATH.deployments, StatefulSet: PATH.statefulSets, ReplicaSet: PATH.replicaSets } as const;

@@ -1,7 +1,8 @@
 /** Converts the reply of ACL LIST into facts. Pure. */
-import { DEFAULT_USER, MAX_USERS, ROLE, type UserRules } from "../../model/acl-users.ts";
-import { copyOf } from "../../model/short.ts";
-import { USER } from "../../model/users.ts";
+
+import { copyOf } from "../../model/text/short.ts";
+import { DEFAULT_USER, MAX_USERS, ROLE, type UserRules } from "../../model/users/acl-users.ts";
+import { USER } from "../../model/users/separate-users.ts";
 
 /** Some versions print this flag for every user, and others for none. */
 const USUAL_FLAG = "sanitize-payload";

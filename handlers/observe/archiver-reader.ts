@@ -1,5 +1,5 @@
 /** Keeps the last status of a pod's archiver. It asks in the background, so that no archiver can delay a round. */
-import { type ArchiverStatus, type Order, orderCommand, parseArchiverInfo } from "../../model/archive.ts";
+import { type ArchiverStatus, type Order, orderCommand, parseArchiverInfo } from "../../model/archive/archiver.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { ARCHIVING } from "../../model/timing.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";

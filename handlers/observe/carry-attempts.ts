@@ -3,7 +3,7 @@
  * is the only source of that fact. The memory also keeps a value that the server prints in other words from being sent again.
  */
 import { createHash } from "node:crypto";
-import type { Attempt, Difference } from "../../model/comparison.ts";
+import type { Attempt, Difference } from "../../model/adoption/comparison.ts";
 import type { Link } from "../redis/link.ts";
 
 /** More than a server has settings and users. */

@@ -1,13 +1,13 @@
 /** Opens and closes the connections (links) to the pods of one group, and reads the facts from their servers. */
 
-import { ARCHIVER_PORT } from "../../model/archive.ts";
-import { hasArchiver } from "../../model/archive-settings.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
+import { isRunning, type Restoration } from "../../model/archive/restore.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact, SentinelFact } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
-import { isRunning, type Restoration } from "../../model/restore.ts";
+import { hasArchiver } from "../../model/settings/archive-settings.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { type AddressOwner, type AddressState, listedOwner } from "../redis/address-owner.ts";
 import type { TlsConnector } from "../redis/charged-socket.ts";
@@ -15,12 +15,12 @@ import { Link, type LinkOptions } from "../redis/link.ts";
 import type { Credential, UserCredential } from "../redis/redis-client.ts";
 import { listen, type SentinelEvent } from "../redis/sentinel-events.ts";
 import { ArchiverReader } from "./archiver-reader.ts";
-import { buffersOf, READ_BUFFERS } from "./copy-load.ts";
 import { helloCheckOf } from "./hello-check.ts";
 import { OutsiderLink } from "./outsider-link.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
 import { flatFields, redisFact } from "./replies.ts";
 import { SettingsReader } from "./settings-reader.ts";
+import { buffersOf, READ_BUFFERS } from "./sync-load.ts";
 import { UsersReader } from "./users-reader.ts";
 
 /** An outsider: a pod of the same workload that runs without redis-ha, as the API server describes it. */

@@ -1,21 +1,21 @@
 /** Reads the Redis and the sentinel of one pod into facts. */
 
 import { steadyNow } from "../../model/clock.ts";
-import { withCopyTime } from "../../model/copy-time.ts";
-import { withFirstRewrite } from "../../model/data-state.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../../model/facts.ts";
-import { GUARD_REPORT_PARAMETER } from "../../model/guard.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, TLS_PORT, TLS_REPLICATION } from "../../model/names.ts";
-import { STOP_PARAMETER, withStopping } from "../../model/stopping.ts";
+import { withFirstRewrite } from "../../model/servers/data-state.ts";
+import { GUARD_REPORT_PARAMETER } from "../../model/servers/guard.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
+import { STOP_PARAMETER, withStopping } from "../model/stopping.ts";
 import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
 import type { ArchiverReader } from "./archiver-reader.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { allSettings, type SettingsReader } from "./settings-reader.ts";
+import { withCopyTime } from "./sync-time.ts";
 import { ALL_USERS, type UsersReader } from "./users-reader.ts";
 
 export interface Member {

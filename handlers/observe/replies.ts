@@ -3,14 +3,14 @@
  * exception. The size of everything that is kept is limited, because a hostile server may send anything.
  */
 
-import { ANNOUNCED_PORT } from "../../model/archive.ts";
-import { parseBootReport } from "../../model/boot-report.ts";
-import type { Usage } from "../../model/causes.ts";
+import { ANNOUNCED_PORT } from "../../model/archive/archiver.ts";
 import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } from "../../model/facts.ts";
-import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/guard.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
-import { copyOf } from "../../model/short.ts";
-import { copyLoadOf, OF_COPY_LOAD } from "./copy-load.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
+import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/servers/guard.ts";
+import type { Usage } from "../../model/status/causes.ts";
+import { copyOf } from "../../model/text/short.ts";
+import { copyLoadOf, OF_COPY_LOAD } from "./sync-load.ts";
 
 /** Matches the names of the statistics in INFO that `usageOf` reads. */
 const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|client_\w+_buffer_limit/;

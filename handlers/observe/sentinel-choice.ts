@@ -1,7 +1,7 @@
 /** Predicts from a sentinel's list of replicas which one its failover would promote (sentinel.c, sentinelSelectSlave). Pure. */
 import type { Address } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
-import { copyOf } from "../../model/short.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { flatFields } from "./replies.ts";
 
 /** These limits protect against a hostile sentinel. */

@@ -16,7 +16,7 @@ export class SentinelHints {
       const candidate = candidateOf(event.message);
       if (candidate?.name === masterName) this.#hint = { address: candidate.address, at: steadyNow() };
     }
-    // Drop the hint when the failover ends. See policies/route.ts for how the Service switches to the new master.
+    // Drop the hint when the failover ends. See policies/routing/route.ts for how the Service switches to the new master.
     const isSwitch = event.channel === "+switch-master" && !event.message.startsWith(`${CHECK_NAME} `);
     if (isSwitch || event.channel.startsWith("-failover-abort")) this.#hint = undefined;
   }

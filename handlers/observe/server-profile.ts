@@ -1,11 +1,11 @@
 /** Reads the settings, users and modules of a running server, for the comparison before an adoption or a release. */
-import type { Module, ServerProfile } from "../../model/comparison.ts";
-import type { Tuning } from "../../model/copies.ts";
-import { beforeTuning } from "../../model/copy-tuning.ts";
+import type { Module, ServerProfile } from "../../model/adoption/comparison.ts";
 import type { RedisUp } from "../../model/facts.ts";
-import { isSettingName } from "../../model/shared-settings.ts";
-import { copyOf } from "../../model/short.ts";
+import type { Tuning } from "../../model/servers/full-syncs.ts";
+import { isSettingName } from "../../model/servers/shared-settings.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
+import { beforeTuning } from "../model/sync-tuning.ts";
 import type { Link } from "../redis/link.ts";
 import { unknownKinds } from "./acl-list.ts";
 import { COMMAND_COUNTS, runTimeChanges } from "./command-counts.ts";

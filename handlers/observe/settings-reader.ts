@@ -3,10 +3,10 @@
 import { createHash } from "node:crypto";
 import { steadyNow } from "../../model/clock.ts";
 import type { RedisUp } from "../../model/facts.ts";
-import { HIDDEN_SETTINGS, isSecretSetting } from "../../model/hidden-settings.ts";
 import { sizeOf } from "../../model/limits/size.ts";
-import { isShared } from "../../model/shared-settings.ts";
-import { copyOf } from "../../model/short.ts";
+import { isShared } from "../../model/servers/shared-settings.ts";
+import { copyOf } from "../../model/text/short.ts";
+import { HIDDEN_SETTINGS, isSecretSetting } from "../model/hidden-settings.ts";
 import { flatFields } from "./replies.ts";
 
 /** The command that reads all settings. Redis 6.2 takes only one name, and hides nothing. */

@@ -1,6 +1,11 @@
 /** Keeps the ACL users of one server, read with ACL LIST. */
 
-import { haveSameLogin } from "../../model/acl-rules.ts";
+import { steadyNow } from "../../model/clock.ts";
+import type { RedisUp } from "../../model/facts.ts";
+import { sizeOf } from "../../model/limits/size.ts";
+import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
+import { type Declarations, parseDeclarations } from "../../model/servers/start-checksums.ts";
+import { haveSameLogin } from "../../model/users/acl-rules.ts";
 import {
   MAX_USERS,
   type UserChange,
@@ -8,12 +13,7 @@ import {
   type UsersFact,
   type UsersProblem,
   userChanges,
-} from "../../model/acl-users.ts";
-import { steadyNow } from "../../model/clock.ts";
-import type { RedisUp } from "../../model/facts.ts";
-import { sizeOf } from "../../model/limits/size.ts";
-import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
-import { type Declarations, parseDeclarations } from "../../model/start-checksums.ts";
+} from "../../model/users/acl-users.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import type { Link } from "../redis/link.ts";
 import { isOpenToAll, parseUsers, unknownKinds } from "./acl-list.ts";

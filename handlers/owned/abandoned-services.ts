@@ -17,11 +17,11 @@ import { steadyNow } from "../../model/clock.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { Address, MasterRecord } from "../../model/facts.ts";
 import { LABEL, PREFIX } from "../../model/names.ts";
-import { originalOf as originalClaim } from "../../model/pool.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
-import type { WorkloadFact, WorkloadName } from "../../model/workloads.ts";
+import { listed } from "../../model/text/short.ts";
+import { originalOf as originalClaim } from "../../model/volumes/pool.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
+import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalServiceOf } from "../act/give-back.ts";
@@ -33,7 +33,7 @@ import { passwordsOn } from "../secrets/kept-passwords.ts";
 import { masterRecord } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
 import { hasNoSandbox } from "../watch/address-state.ts";
-import { outsiderOf } from "../watch/workloads.ts";
+import { outsiderOf } from "../watch/workload-refs.ts";
 import { nextGroupOf } from "./next-group.ts";
 
 export interface AbandonedOptions {

@@ -5,8 +5,8 @@
 
 import { selects } from "../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../kube/types.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { budgetName, LABEL, MANAGED_BY, sentinelBudgetName } from "../../model/names.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
 import type { BudgetFacts, BudgetPart } from "./disruption-budget.ts";
 
 /**

@@ -2,8 +2,8 @@
 import type { ServiceFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { listed } from "../../model/short.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { listed } from "../../model/text/short.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import { same } from "./same.ts";
 

@@ -5,7 +5,7 @@
 import type { ServiceFact } from "../../model/facts.ts";
 import { MARK } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };

@@ -1,9 +1,9 @@
 /** Makes the further Services of a group select the same pod as its master Service (docs/design/objects.md). Pure. */
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { ownKeys, selectorDifference, selectorPatch } from "../../model/master-selector.ts";
 import { LABEL, MARK } from "../../model/names.ts";
 import { originalServiceOf } from "../act/give-back.ts";
+import { ownKeys, selectorDifference, selectorPatch } from "../model/master-selector.ts";
 import { NO_MASTER_YET } from "./service-specs.ts";
 
 /**

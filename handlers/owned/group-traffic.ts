@@ -4,12 +4,12 @@
  */
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { NetworkPolicy } from "../../kube/types.ts";
-import { ARCHIVER_PORT } from "../../model/archive.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import type { OutsiderFact, PodFact, ServiceFact } from "../../model/facts.ts";
 import { ANNOTATION, GUARD_PORT, LABEL, networkPolicyName, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { listed } from "../../model/short.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { listed } from "../../model/text/short.ts";
 import type { OwnedChange } from "./change.ts";
 import { toDns } from "./dns-egress.ts";
 import { isOurs, PACE, SELECTS_NO_POD } from "./network-policy.ts";

@@ -6,8 +6,8 @@ import type { Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { MAX_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
 

@@ -1,4 +1,4 @@
-/** Finds pods under which the DNS name of the plain pod would have no address (model/pod-hostname.ts). Pure. */
+/** Finds pods under which the DNS name of the plain pod would have no address (model/adoption/pod-hostname.ts). Pure. */
 import type { Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { PodFact } from "../../model/facts.ts";

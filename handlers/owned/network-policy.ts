@@ -5,8 +5,7 @@
  */
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
-import { ARCHIVER_PORT } from "../../model/archive.ts";
-import { hasArchiver } from "../../model/archive-settings.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import type { GroupId, ServiceFact } from "../../model/facts.ts";
 import {
   ANNOTATION,
@@ -19,7 +18,8 @@ import {
   SENTINEL_PORT,
 } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { type GroupSettings, limitsClients } from "../../model/settings.ts";
+import { hasArchiver } from "../../model/settings/archive-settings.ts";
+import { type GroupSettings, limitsClients } from "../../model/settings/settings.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import { same } from "./same.ts";
 

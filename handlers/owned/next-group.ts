@@ -1,10 +1,10 @@
 /** Passes a user's Service on to the group that its workload has joined. Pure. */
 import { selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
-import { ownKeys, selectorPatch } from "../../model/master-selector.ts";
 import { ANNOTATION, LABEL, MARK, masterServiceName, REQUEST } from "../../model/names.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { originalServiceOf } from "../act/give-back.ts";
+import { ownKeys, selectorPatch } from "../model/master-selector.ts";
 import { followsMaster, masterRecord } from "../service/service-fact.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 import { groupOf } from "../watch/pod-spec.ts";

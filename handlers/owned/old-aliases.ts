@@ -4,11 +4,11 @@ import { isConflict, isNotFound } from "../../kube/error.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { type EndpointSlice, keyOf, type Pod, type Service } from "../../kube/types.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import { LABEL, MARK } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import { aliasedService } from "../service/alias.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 

@@ -1,8 +1,8 @@
 /** Says whether a Service also leads to pods that are not this Redis, and that would lose their clients to the group. Pure. */
 import type { Pod, Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { isJobPod } from "../../model/job-pods.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
+import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 
 /** Whether the pod is in the group, or has the same Deployment or StatefulSet as a pod that is. */

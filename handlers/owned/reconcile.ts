@@ -2,12 +2,13 @@
  * Brings the objects that a group owns to their desired state (docs/design/objects.md). Each round says which changes are needed.
  * They are written in the background, so that no round waits for them.
  */
-import { BackgroundTask } from "../../model/background-task.ts";
+
 import { steadyNow } from "../../model/clock.ts";
 import type { Reason } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import type { OwnedChange } from "./change.ts";
 import { writeChange } from "./write.ts";
 

@@ -7,7 +7,7 @@ import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL, MARK, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { GroupSource } from "../group/source.ts";
 import { selectorManager } from "../service/selector-manager.ts";
 import { disownSpec } from "../service/spec-ownership.ts";

@@ -1,6 +1,7 @@
 /** Builds the specs of the three Services that redis-ha creates for a group. Has no side effects. */
-import { masterSelector } from "../../model/master-selector.ts";
+
 import { LABEL, masterServiceName, replicasServiceName, SENTINEL_PORT, sentinelServiceName } from "../../model/names.ts";
+import { masterSelector } from "../model/master-selector.ts";
 
 export const NO_MASTER_YET = "none-yet";
 

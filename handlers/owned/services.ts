@@ -1,14 +1,14 @@
 /** Makes sure that a group has its Services: creates missing ones, and finds the master Service (docs/design/objects.md). */
 
 import type { Service } from "../../kube/types.ts";
-import { BackOff } from "../../model/background-task.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, MARK } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { BackOff } from "../model/background-task.ts";
 import { aliasName } from "../service/alias.ts";
 import { ExistingService, isSecondName } from "./existing-service.ts";
 import { masterServiceNames, unusable, yieldsTo } from "./master-service.ts";

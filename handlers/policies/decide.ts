@@ -1,12 +1,13 @@
 /** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
-import { rememberOffsets } from "../../model/caught-up.ts";
-import { withDeferredAsLoading } from "../../model/deferred-load.ts";
+
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Notice, Plan } from "../../model/plan.ts";
-import { short } from "../../model/short.ts";
+import { rememberOffsets } from "../../model/servers/caught-up.ts";
+import { short } from "../../model/text/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
+import { withDeferredAsLoading } from "../model/deferred-load.ts";
 import { type FoundMaster, findMaster } from "./find-master.ts";
 import { MASTER_POLICIES, UPKEEP_POLICIES } from "./order.ts";
 import type { Context, Policy, Step } from "./policy.ts";

@@ -2,9 +2,10 @@
  * Finds the master: the address that is reported with the highest epoch. The master is confirmed if the server at that
  * address also has the role `master`. The functions have no side effects.
  */
+
+import { keepsMasterless } from "../../model/archive/restore.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { hasReplid, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
-import { keepsMasterless } from "../../model/restore.ts";
 
 /**
  * The result of `findMaster`. `kind` is one of:

@@ -5,8 +5,8 @@
  * replacement the claim that is on offer.
  */
 
-import { nodeLossOf } from "../../model/nodes.ts";
-import { MAX_CLAIMS, type PoolRecord, siblingName } from "../../model/pool.ts";
+import { MAX_CLAIMS, type PoolRecord, siblingName } from "../../model/volumes/pool.ts";
+import { nodeLossOf } from "../../model/workloads/nodes.ts";
 import { chooseClaims, isReachable } from "./choose.ts";
 import { attachments, awaitedInLostZone, lostZones, stillAttached } from "./lost-nodes.ts";
 import { currentClaims, type PoolPod, type PoolState } from "./state.ts";

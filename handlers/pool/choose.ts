@@ -1,6 +1,7 @@
 /** Chooses the best claims of a pool for the pods that wait, by ordered criteria (docs/design/claims.md). Pure. */
-import type { NodeFact } from "../../model/nodes.ts";
-import { MAX_CLAIMS } from "../../model/pool.ts";
+
+import { MAX_CLAIMS } from "../../model/volumes/pool.ts";
+import type { NodeFact } from "../../model/workloads/nodes.ts";
 import { hasMaster, type PoolPod, type PoolState } from "./state.ts";
 
 export interface ClaimRequest {

@@ -7,10 +7,18 @@ import { PATH } from "../../kube/paths.ts";
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL, MANAGED_BY, POOL } from "../../model/names.ts";
-import type { NodeFact, Nodes } from "../../model/nodes.ts";
-import { originalOf, type Pool, type PoolRecord, poolOf, poolRecordText, siblingsOf, sizeOfClaim } from "../../model/pool.ts";
-import { thousandths } from "../../model/quantity.ts";
-import { type ClaimSettings, lacksModel, siblingSpec } from "../../model/sibling-spec.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import {
+  originalOf,
+  type Pool,
+  type PoolRecord,
+  poolOf,
+  poolRecordText,
+  siblingsOf,
+  sizeOfClaim,
+} from "../../model/volumes/pool.ts";
+import { type ClaimSettings, lacksModel, siblingSpec } from "../../model/volumes/sibling-spec.ts";
+import type { NodeFact, Nodes } from "../../model/workloads/nodes.ts";
 import { matchesNode } from "../watch/scheduling.ts";
 import type { PoolState, VolumeFact } from "./state.ts";
 import { volumeFact } from "./volumes.ts";

@@ -2,8 +2,9 @@
  * Says what the loss of a node means for the disks of a pool (docs/design/claims.md). The times are kept in the pool's
  * record, so that a new leader does not wait again. Pure.
  */
-import { nodeLossOf, OUT_OF_SERVICE } from "../../model/nodes.ts";
-import { type Attachment, byClaim } from "../../model/pool.ts";
+
+import { type Attachment, byClaim } from "../../model/volumes/pool.ts";
+import { nodeLossOf, OUT_OF_SERVICE } from "../../model/workloads/nodes.ts";
 import { hasMaster, type PoolState } from "./state.ts";
 
 /** Kubernetes detaches a disk from a dead node this long after its pod is gone (ReconcilerMaxWaitForUnmountDuration). */

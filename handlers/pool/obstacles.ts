@@ -3,7 +3,7 @@
 import type { Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { POOL } from "../../model/names.ts";
-import { isInline, siblingsOf } from "../../model/pool.ts";
+import { isInline, siblingsOf } from "../../model/volumes/pool.ts";
 import { currentClaims, deploymentName, type PoolState } from "./state.ts";
 import { folderConflicts } from "./volumes.ts";
 

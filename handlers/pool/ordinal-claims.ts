@@ -3,13 +3,13 @@
  * webhook names each pod's claim by its ordinal, so nothing is offered or granted. The pod is Pending until its claim exists.
  */
 import type { Pod } from "../../kube/types.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { claimsOf, MAX_CLAIMS, originalOf, siblingName } from "../../model/pool.ts";
 import { REASON } from "../../model/reasons.ts";
-import { short } from "../../model/short.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { short } from "../../model/text/short.ts";
+import { claimsOf, MAX_CLAIMS, originalOf, siblingName } from "../../model/volumes/pool.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import { messageOf } from "../act/context.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import { readPool } from "./claims.ts";
 import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, type SiblingContext } from "./siblings.ts";
 

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pod } from "../../kube/types.ts";
-import { BackgroundTask, BackOff } from "../../model/background-task.ts";
 import type { PoolFact } from "../../model/facts.ts";
-import { originalOf } from "../../model/pool.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
+import { originalOf } from "../../model/volumes/pool.ts";
+import { BackgroundTask, BackOff } from "../model/background-task.ts";
 import { pooledClaimOf } from "../watch/pod-fact.ts";
 import { type KeeperOptions, type Outcome, PoolKeeper } from "./keeper.ts";
 import { OrdinalClaims } from "./ordinal-claims.ts";

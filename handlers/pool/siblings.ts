@@ -4,11 +4,11 @@ import { PATH } from "../../kube/paths.ts";
 import type { PersistentVolumeClaim, Pod } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { ANNOTATION, POOL } from "../../model/names.ts";
-import { type Pool, type PoolRecord, poolRecordText, sizeOfClaim } from "../../model/pool.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
-import { parseSettings } from "../../model/settings.ts";
-import { short } from "../../model/short.ts";
-import { type ClaimSettings, lacksModel, siblingSize } from "../../model/sibling-spec.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
+import { short } from "../../model/text/short.ts";
+import { type Pool, type PoolRecord, poolRecordText, sizeOfClaim } from "../../model/volumes/pool.ts";
+import { type ClaimSettings, lacksModel, siblingSize } from "../../model/volumes/sibling-spec.ts";
 import { messageOf } from "../act/context.ts";
 import { siblingFor, tooSmall } from "./claims.ts";
 

@@ -2,10 +2,10 @@
 
 import type { Pod } from "../../kube/types.ts";
 import type { MasterRecord } from "../../model/facts.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { IN_SYNC_GATE, LABEL } from "../../model/names.ts";
-import { type NodeFact, type Nodes, nodeLossOf } from "../../model/nodes.ts";
-import { awaitsGrant, claimsOf, isInline, isPlaceholder, originalOf, type Pool } from "../../model/pool.ts";
+import { awaitsGrant, claimsOf, isInline, isPlaceholder, originalOf, type Pool } from "../../model/volumes/pool.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
+import { type NodeFact, type Nodes, nodeLossOf } from "../../model/workloads/nodes.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 
 /** A pod that names a claim of the pool, and runs or may yet run. */

@@ -1,7 +1,7 @@
 /** Reads from a PersistentVolume where its data is, and finds the claims of a pool that lead to one folder. Pure. */
 import { posix } from "node:path";
 import type { PersistentVolume } from "../../kube/types.ts";
-import { short } from "../../model/short.ts";
+import { short } from "../../model/text/short.ts";
 import type { Folder, PoolState, VolumeFact } from "./state.ts";
 
 const MAX_PATH_IN_MESSAGE = 200;

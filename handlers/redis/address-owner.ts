@@ -3,9 +3,9 @@
  * from reaching that new pod (docs/design/limits.md). They apply per connection, because an open connection stays with its pod.
  */
 import type { Redis } from "ioredis";
-import { parseBootReport } from "../../model/boot-report.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { ADDRESS } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 

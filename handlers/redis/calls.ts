@@ -1,6 +1,6 @@
 /** Sends commands on an open connection, with one time limit for all of them. */
 import type { Redis } from "ioredis";
-import { copyOf, short } from "../../model/short.ts";
+import { copyOf, short } from "../../model/text/short.ts";
 
 /**
  * A command could not be sent, or got no answer in time. An error reply of the server is a ReplyError instead.

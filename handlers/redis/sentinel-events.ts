@@ -4,7 +4,7 @@
  * (sentinel-hints.ts).
  */
 import type { Address } from "../../model/facts.ts";
-import { copyOf } from "../../model/short.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { Link, type LinkOptions } from "./link.ts";
 
 export interface SentinelEvent {

@@ -2,7 +2,7 @@
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
-import type { UserRecord } from "../../model/user-record.ts";
+import type { UserRecord } from "../../model/users/user-record.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { readKey, readOrMakeKey } from "./kept-passwords.ts";

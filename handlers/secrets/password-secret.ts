@@ -6,7 +6,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { passwordCopyName, SECRET_KEY, secretName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { createObject } from "../owned/write.ts";
 
 export interface SecretPlace {

@@ -1,25 +1,25 @@
 /**
  * Tracks the password in a group's Secret, and old passwords that servers may still accept or use. When the Secret
  * changes, this code first stores all passwords on the master Service (docs/design/passwords.md). Then it changes the servers step by
- * step (policies/password.ts, docs/design/passwords.md).
+ * step (policies/users/password.ts, docs/design/passwords.md).
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";
-import type { Login } from "../../model/login.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
+import { listed } from "../../model/text/short.ts";
 import { RECOVERY } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import { accept, hashOf, type LinkedLogin, readLogins, refuse, use } from "../act/logins.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { BackgroundTask } from "../model/background-task.ts";
+import type { Login } from "../model/login.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import { type PasswordPlan, planPassword } from "../policies/password.ts";
+import { type PasswordPlan, planPassword } from "../policies/users/password.ts";
 import type { Link } from "../redis/link.ts";
 import { KeptPasswords, limited } from "./kept-passwords.ts";
 import { passwordSecretOf, type SecretPlace } from "./password-secret.ts";

@@ -6,12 +6,12 @@ import { isNotFound, lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { Secret } from "../../kube/types.ts";
-import { MAX_USERS, type SecretUsers, type UserRules } from "../../model/acl-users.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact } from "../../model/facts.ts";
 import { ownRedis } from "../../model/members.ts";
 import { USERS_FILE } from "../../model/names.ts";
-import { copyOf } from "../../model/short.ts";
+import { copyOf } from "../../model/text/short.ts";
+import { MAX_USERS, type SecretUsers, type UserRules } from "../../model/users/acl-users.ts";
 import type { GroupOptions } from "../group/source.ts";
 
 /** The pause after a read, in ms. The first one limits what a server that changes its users all the time can cause. */

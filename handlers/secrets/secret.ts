@@ -4,18 +4,18 @@
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { BackgroundTask, BackOff } from "../../model/background-task.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, ENV, secretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { SECRETS } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
+import { BackgroundTask, BackOff } from "../model/background-task.ts";
 import { UnknownPassword } from "./container-password.ts";
 import { decidingPod, PasswordCopy } from "./password-copy.ts";
 import { createSecret, NoPassword, newPassword, passwordSecretOf, readPassword, type SecretPlace } from "./password-secret.ts";

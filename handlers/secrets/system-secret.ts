@@ -4,17 +4,17 @@
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { BackgroundTask } from "../../model/background-task.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ENV, SECRET_KEY, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { SECRETS } from "../../model/timing.ts";
-import { USER } from "../../model/users.ts";
+import { USER } from "../../model/users/separate-users.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
+import { BackgroundTask } from "../model/background-task.ts";
 import type { UserCredential } from "../redis/redis-client.ts";
 import { createSecret, newPassword, readPassword, type SecretPlace } from "./password-secret.ts";
 

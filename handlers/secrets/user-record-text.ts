@@ -1,7 +1,7 @@
 /** Converts the record of a group's users to the encrypted text of the annotation MARK.userRecord, and back. */
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import { parseJson } from "../../model/limits/long-values.ts";
-import { MAX_RECORD, rulesInForce, type SeenServer, type UserEntry, type UserRecord } from "../../model/user-record.ts";
+import { MAX_RECORD, rulesInForce, type SeenServer, type UserEntry, type UserRecord } from "../../model/users/user-record.ts";
 import { decryptBytes, encryptBytes } from "./kept-passwords.ts";
 
 const FORMAT = 1;

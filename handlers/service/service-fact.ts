@@ -1,17 +1,17 @@
 /** Converts a Service into a `ServiceFact`, without side effects. An invalid master record counts as absent. */
 
 import type { Service } from "../../kube/types.ts";
-import { asCarriedRecord, MAX_CARRIED } from "../../model/carried.ts";
+import { asCarriedRecord, MAX_CARRIED } from "../../model/adoption/carried.ts";
+import { parseRestoration } from "../../model/archive/restore.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
-import { withoutInvisible } from "../../model/invisible.ts";
-import { asJoinedClaims, MAX_JOINED_LENGTH } from "../../model/joined-claims.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
-import { parseRestoration } from "../../model/restore.ts";
-import { copyOf } from "../../model/short.ts";
-import { asMoveRecord } from "../../model/survival.ts";
-import { isTime } from "../../model/timeline.ts";
-import { asTuning, MAX_TUNING_LENGTH } from "../../model/tuning-record.ts";
+import { isTime } from "../../model/status/timeline.ts";
+import { withoutInvisible } from "../../model/text/invisible.ts";
+import { copyOf } from "../../model/text/short.ts";
+import { asJoinedClaims, MAX_JOINED_LENGTH } from "../../model/volumes/joined-claims.ts";
+import { asMoveRecord } from "../../model/workloads/survival.ts";
+import { asTuning, MAX_TUNING_LENGTH } from "../model/tuning-record.ts";
 import { selectorManager } from "./selector-manager.ts";
 
 /** Shown while a LoadBalancer has no address. */

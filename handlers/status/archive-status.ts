@@ -1,7 +1,8 @@
 /** Computes what a group's status says about its archive and its restore. Pure. */
-import { shortLocation } from "../../model/archive-settings.ts";
+
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
-import type { ArchiveStatus, RestoreStatus } from "../../model/status.ts";
+import { shortLocation } from "../../model/settings/archive-settings.ts";
+import type { ArchiveStatus, RestoreStatus } from "../../model/status/status.ts";
 
 /** Returns undefined for a group without an archive. */
 export function archiveStatus({ settings, members }: GroupFacts): ArchiveStatus | undefined {

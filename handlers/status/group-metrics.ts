@@ -4,10 +4,10 @@
  */
 
 import { Counter, Gauge, type Registry } from "prom-client";
-import type { Usage } from "../../model/causes.ts";
 import { ownRedis, redisUp } from "../../model/members.ts";
-import type { GroupState, GroupSummary } from "../../model/status.ts";
-import { refusalOf } from "../../model/writes.ts";
+import type { Usage } from "../../model/status/causes.ts";
+import type { GroupState, GroupSummary } from "../../model/status/status.ts";
+import { refusalOf } from "../../model/status/writes.ts";
 import type { GroupView } from "../group/loop.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";

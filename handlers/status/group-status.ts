@@ -2,16 +2,17 @@
  * Computes the full status of one group from its `GroupView`, without side effects. The metrics, the web page and the
  * command line all show this status, so they cannot disagree.
  */
-import { announcementOf } from "../../model/announcement.ts";
+
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { redisUp } from "../../model/members.ts";
 import { LABEL, masterServiceName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { HALTED, isClaim, levelOf, REASON } from "../../model/reasons.ts";
-import type { Candidate, GroupStatus, MasterPeriod, Note } from "../../model/status.ts";
+import { announcementOf } from "../../model/servers/announcement.ts";
+import type { Candidate, GroupStatus, MasterPeriod, Note } from "../../model/status/status.ts";
+import { handoverCandidates } from "../policies/failover/successor.ts";
 import { findMaster } from "../policies/find-master.ts";
-import { fileTime, isLastMaster, rankForRecovery, unlessReplaced } from "../policies/rank-for-recovery.ts";
-import { handoverCandidates } from "../policies/successor.ts";
+import { fileTime, isLastMaster, rankForRecovery, unlessReplaced } from "../policies/recovery/rank-for-recovery.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary, isBlocked, noticesOf, type Seen } from "./group-summary.ts";
 import { memberStatus } from "./member-status.ts";

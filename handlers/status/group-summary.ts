@@ -3,16 +3,16 @@
  * policies to find the master and the needed majority. Pure.
  */
 
+import { keepsMasterless } from "../../model/archive/restore.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";
 import { HALTED, isClaim, REASON, WARNING } from "../../model/reasons.ts";
-import { keepsMasterless } from "../../model/restore.ts";
-import type { GroupState, GroupSummary } from "../../model/status.ts";
-import { refusalOf, type Writes } from "../../model/writes.ts";
+import type { GroupState, GroupSummary } from "../../model/status/status.ts";
+import { refusalOf, type Writes } from "../../model/status/writes.ts";
 import type { GroupView } from "../group/source.ts";
+import { runningWork } from "../policies/diagnosis/long-work.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
-import { runningWork } from "../policies/long-work.ts";
 import { intendedOf, servingPlainPod } from "./intended.ts";
 import { lagOf } from "./member-status.ts";
 import { passingOf, waitingForReplicas } from "./passing.ts";

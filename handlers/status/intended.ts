@@ -3,11 +3,11 @@ import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { ownRedis, redisMembers, redisUp, sameAddress } from "../../model/members.ts";
 import { LABEL } from "../../model/names.ts";
 import type { Plan } from "../../model/plan.ts";
-import { mebibytes } from "../../model/pod-remarks.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { listed } from "../../model/short.ts";
+import { mebibytes } from "../../model/status/pod-remarks.ts";
+import type { Intended, WorkloadsWant } from "../../model/status/writes.ts";
+import { listed } from "../../model/text/short.ts";
 import { STATUS } from "../../model/timing.ts";
-import type { Intended, WorkloadsWant } from "../../model/writes.ts";
 import { findMaster } from "../policies/find-master.ts";
 
 /** @param workloadsWant undefined: the group has pods, or its workloads are not read yet */

@@ -1,15 +1,15 @@
 /** Computes the status of one pod of a group. The functions have no side effects. */
 
-import { PLAYER } from "../../model/archive.ts";
-import type { Usage } from "../../model/causes.ts";
-import { dataState, listedHasCopy } from "../../model/data-state.ts";
+import { PLAYER } from "../../model/archive/archiver.ts";
 import type { Address, GroupFacts, MemberFact, RedisDown, RedisUp, ServerDown } from "../../model/facts.ts";
-import { hasGuard } from "../../model/guard.ts";
 import { addressOf, memberAt, ownRedis, sameAddress } from "../../model/members.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
-import { kubeletStatus } from "../../model/pod-remarks.ts";
-import { isNamed } from "../../model/start-checksums.ts";
-import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status.ts";
+import { dataState, listedHasCopy } from "../../model/servers/data-state.ts";
+import { hasGuard } from "../../model/servers/guard.ts";
+import { isNamed } from "../../model/servers/start-checksums.ts";
+import type { Usage } from "../../model/status/causes.ts";
+import { kubeletStatus } from "../../model/status/pod-remarks.ts";
+import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status/status.ts";
 import type { FoundMaster } from "../policies/find-master.ts";
 
 interface Lag {

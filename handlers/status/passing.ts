@@ -5,11 +5,11 @@ import type { GroupFacts } from "../../model/facts.ts";
 import { lastAnswer, missedAnswer, monitoring } from "../../model/members.ts";
 import type { Plan } from "../../model/plan.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
-import type { Passing } from "../../model/status.ts";
+import type { Passing } from "../../model/status/status.ts";
+import { refusalOf, type Writes } from "../../model/status/writes.ts";
 import { CAUSES } from "../../model/timing.ts";
-import { refusalOf, type Writes } from "../../model/writes.ts";
 import type { FoundMaster } from "../policies/find-master.ts";
-import { awaitedIn } from "../policies/unrest.ts";
+import { awaitedIn } from "../policies/placement/unrest.ts";
 
 /** With these Warnings, waiting does not help. */
 const LASTING: ReadonlySet<Reason> = new Set([

@@ -1,11 +1,11 @@
 /** Finds the settings and users that the master has, and its manifest lacks. Pure. */
 
-import { DEFAULT_USER, isRole, printableName } from "../../model/acl-users.ts";
-import { configurationLine, MAX_CARRIED } from "../../model/carried.ts";
+import { configurationLine, MAX_CARRIED } from "../../model/adoption/carried.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
-import { isManagedUser } from "../../model/managed-users.ts";
-import { declarationOf } from "../../model/start-checksums.ts";
-import type { RunTimeStatus } from "../../model/status.ts";
+import { declarationOf } from "../../model/servers/start-checksums.ts";
+import type { RunTimeStatus } from "../../model/status/status.ts";
+import { DEFAULT_USER, isRole, printableName } from "../../model/users/acl-users.ts";
+import { isManagedUser } from "../model/managed-users.ts";
 
 const MAX_USERS_SHOWN = 100;
 

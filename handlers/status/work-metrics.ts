@@ -1,5 +1,5 @@
 /** The Prometheus metrics of saves, copies, loads and rewrites. */
-import type { Work } from "../../model/work.ts";
+import type { Work } from "../../model/servers/work.ts";
 
 interface WorkGauge {
   readonly name: string;

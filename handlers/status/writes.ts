@@ -5,19 +5,19 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type AdvisedServer, serverOf } from "../../model/advice/servers.ts";
-import { listedHasCopy } from "../../model/data-state.ts";
+import { keepsMasterless } from "../../model/archive/restore.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
-import { isHeld, MAX_LAG } from "../../model/hold.ts";
 import { monitoring, redisUp, sameAddress } from "../../model/members.ts";
-import { minReplicasOf, reportedWithin } from "../../model/min-replicas.ts";
 import type { Plan } from "../../model/plan.ts";
-import { mebibytes } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
-import { keepsMasterless } from "../../model/restore.ts";
+import { listedHasCopy } from "../../model/servers/data-state.ts";
+import { mebibytes } from "../../model/status/pod-remarks.ts";
+import type { Fault, Intended, Purpose, Refusal, Writes } from "../../model/status/writes.ts";
 import { STATUS } from "../../model/timing.ts";
-import type { Fault, Intended, Purpose, Refusal, Writes } from "../../model/writes.ts";
+import { isHeld, MAX_LAG } from "../model/hold.ts";
+import { minReplicasOf, reportedWithin } from "../model/min-replicas.ts";
+import { HELP, isNearLimit, lastEnforcedAt } from "../policies/diagnosis/limits.ts";
 import { type FoundMaster, findMaster } from "../policies/find-master.ts";
-import { HELP, isNearLimit, lastEnforcedAt } from "../policies/limits.ts";
 import { plainMaster } from "./intended.ts";
 
 /** A client's buffers count against maxmemory. With less room than this, even the smallest write of a new client fails. */
@@ -112,7 +112,7 @@ function fewReplicas({ pod, redis }: Server): Refusal | undefined {
   const good = redis.goodReplicas ?? reportedWithin(redis, maxLagS).length;
   // Redis does not check the replicas if either setting is 0.
   if (!(maxLagS > 0 && good < needed)) return undefined;
-  // The handlers raise the number while replicas load, because Redis counts those too (policies/replica-count.ts).
+  // The handlers raise the number while replicas load, because Redis counts those too (policies/replication/replica-count.ts).
   if (redis.replicas.some((listed) => !listedHasCopy(listed)))
     return fails(
       "too-few-replicas",

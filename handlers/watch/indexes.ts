@@ -7,8 +7,8 @@ import type { Selector } from "../../kube/selector.ts";
 import type { EndpointSlice, KubeObject, NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
 import type { ObjectWatch } from "../../kube/watch.ts";
 import type { GroupId } from "../../model/facts.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { LABEL } from "../../model/names.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
 import { groupOf } from "./pod-spec.ts";
 
 type Watched<T> = Pick<ObjectWatch<T>, "indexBy">;

@@ -1,12 +1,12 @@
 /** Reads from a pod's status why the pod is not ready, and how its servers were killed. Pure. */
 import type { ContainerStatus, Pod } from "../../kube/types.ts";
-import type { Kill, Obstacle } from "../../model/causes.ts";
-import type { ServerMemory } from "../../model/copies.ts";
-import { RESTARTS_TO_LOAD } from "../../model/deferred-load.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { lastError } from "../../model/last-error.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
-import { short } from "../../model/short.ts";
+import type { ServerMemory } from "../../model/servers/full-syncs.ts";
+import type { Kill, Obstacle } from "../../model/status/causes.ts";
+import { short } from "../../model/text/short.ts";
+import { RESTARTS_TO_LOAD } from "../model/deferred-load.ts";
+import { lastError } from "./last-error.ts";
 import { serverMemory } from "./server-memory.ts";
 
 /** An Event may have 1024 bytes. These lengths leave room for the change that helps. */

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Change } from "../../kube/store.ts";
 import type { Node } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { type NodeFact, type Nodes, nodeLossOf } from "../../model/nodes.ts";
+import { type NodeFact, type Nodes, nodeLossOf } from "../../model/workloads/nodes.ts";
 
 export function nodeFact({ metadata, spec, status }: Node): NodeFact {
   const labels = metadata?.labels ?? {};

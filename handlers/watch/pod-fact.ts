@@ -1,8 +1,7 @@
 /** Converts a pod of the API server into a fact. Pure. */
 import type { Container, ContainerStatus, Pod } from "../../kube/types.ts";
-import { word } from "../../model/archive.ts";
+import { word } from "../../model/archive/archiver.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { lastError } from "../../model/last-error.ts";
 import {
   ANNOTATION,
   GIVEN_UP,
@@ -15,11 +14,12 @@ import {
   MAY_END,
   POOL,
 } from "../../model/names.ts";
-import { claimsOf, inlineOriginal } from "../../model/pool.ts";
-import { type GroupSettings, parseSettings } from "../../model/settings.ts";
-import { POD_NAME_LABEL } from "../../model/stateful-set.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
+import { type GroupSettings, parseSettings } from "../../model/settings/settings.ts";
+import { claimsOf, inlineOriginal } from "../../model/volumes/pool.ts";
+import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
+import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import { kubeletWords } from "./kubelet-words.ts";
+import { lastError } from "./last-error.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
 
 /**
@@ -128,7 +128,7 @@ function mayEndOf({ status }: Pod): Pick<PodFact, "mayEnd"> {
   return condition === undefined ? {} : { mayEnd: condition.status === "True" };
 }
 
-/** Whether the handlers have given the pod up as lost (policies/give-up.ts). */
+/** Whether the handlers have given the pod up as lost (policies/routing/give-up.ts). */
 export const isGivenUp = ({ status }: Pod): boolean =>
   status?.conditions?.some((one) => one.type === GIVEN_UP && one.status === "True") === true;
 

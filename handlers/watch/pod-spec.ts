@@ -4,12 +4,12 @@
  */
 
 import type { Pod } from "../../kube/types.ts";
-import { ALSO_IN_ENV, type TableRow } from "../../model/annotation-table.ts";
-import { mayBeOpen, sentinelMasterName } from "../../model/annotation-values.ts";
-import { ARCHIVER, type ArchiveSettings, settingsOfEnv } from "../../model/archive-settings.ts";
-import { isJobPod } from "../../model/job-pods.ts";
 import { ANNOTATION, ENV, INJECTED, LABEL, passwordCopyName, SECRET_KEY, secretName } from "../../model/names.ts";
-import { type GroupSettings, parseSettings } from "../../model/settings.ts";
+import { ALSO_IN_ENV, type TableRow } from "../../model/settings/annotation-table.ts";
+import { mayBeOpen, sentinelMasterName } from "../../model/settings/annotation-values.ts";
+import { ARCHIVER, type ArchiveSettings, settingsOfEnv } from "../../model/settings/archive-settings.ts";
+import { type GroupSettings, parseSettings } from "../../model/settings/settings.ts";
+import { isJobPod } from "../../model/workloads/job-pods.ts";
 
 /**
  * Returns the group for which the webhook injected this pod. Returns undefined if the pod was not injected, or if its

@@ -1,8 +1,8 @@
 /** Predicts whether the scheduler could put a pod on a node. The back-off covers the rules that are missing here. Pure. */
 import { selects } from "../../kube/selector.ts";
 import type { Container, NodeSelector, Pod } from "../../kube/types.ts";
-import type { NodeFact } from "../../model/nodes.ts";
-import { thousandths } from "../../model/quantity.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import type { NodeFact } from "../../model/workloads/nodes.ts";
 
 /** With these annotations, users tell autoscalers to leave a pod alone. */
 const KEEP = { "cluster-autoscaler.kubernetes.io/safe-to-evict": "false", "karpenter.sh/do-not-disrupt": "true" } as const;

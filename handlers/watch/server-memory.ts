@@ -1,8 +1,8 @@
 /** Reads from a pod how much memory its server may use. Pure. */
 import type { Pod } from "../../kube/types.ts";
-import type { ServerMemory } from "../../model/copies.ts";
 import { MAX_NAME_LENGTH } from "../../model/names.ts";
-import { thousandths } from "../../model/quantity.ts";
+import type { ServerMemory } from "../../model/servers/full-syncs.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
 
 const bytesOf = (quantity: unknown): number => thousandths(quantity) / 1000;
 

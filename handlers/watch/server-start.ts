@@ -1,10 +1,10 @@
 /** Reads from a whole pod how its manifest starts the server, so that the pods before and after an update can be compared. Pure. */
 import { createHash } from "node:crypto";
 import type { Container, Pod } from "../../kube/types.ts";
-import type { ServerStart } from "../../model/comparison.ts";
+import type { ServerStart } from "../../model/adoption/comparison.ts";
 import { ENV, INJECTED, MAX_NAME_LENGTH, PREFIX } from "../../model/names.ts";
-import { copyOf } from "../../model/short.ts";
-import { workloadOfPod } from "../../model/workload-of.ts";
+import { copyOf } from "../../model/text/short.ts";
+import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 
 /** A tenant can make a pod a megabyte large. */
 const MAX = { text: 64 * 1024, options: 256, volumes: 32, path: 512 } as const;

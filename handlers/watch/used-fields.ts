@@ -5,9 +5,9 @@
 
 import { type Fields, METADATA, pick } from "../../kube/pick.ts";
 import type { NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
-import { ALSO_IN_ENV } from "../../model/annotation-table.ts";
-import { ARCHIVER_ENV } from "../../model/archive-settings.ts";
 import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
+import { ALSO_IN_ENV } from "../../model/settings/annotation-table.ts";
+import { ARCHIVER_ENV } from "../../model/settings/archive-settings.ts";
 
 const RESOURCES = { limits: { memory: true } } as const;
 const CONTAINER = {

@@ -2,7 +2,7 @@
  * Throttles watch events with a CPU time budget for each namespace (docs/design/limits.md). While a namespace is over its budget,
  * its events wait unparsed in a queue. The stream itself cannot pause, because all namespaces share it.
  */
-import { copyOf } from "../../model/short.ts";
+import { copyOf } from "../../model/text/short.ts";
 import type { KubeObject } from "../types.ts";
 
 /** The maximum total length of all queued events, in characters. The event of a typical pod has about 20,000. */

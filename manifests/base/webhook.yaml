@@ -91,7 +91,7 @@ webhooks:
         expression: "!has(object.metadata.deletionTimestamp)"
       # Skip changes that do not concern redis-ha, so that they also succeed while redis-ha is down. For example, the
       # Deployment controller must be able to write its revision annotation. But while a Deployment waits for more
-      # pods, the webhook must carry that wish over to each new generation (model/growth.ts).
+      # pods, the webhook must carry that wish over to each new generation (model/adoption/growth.ts).
       - name: changes-something-of-ours
         expression: >-
           request.operation == 'CREATE' ||

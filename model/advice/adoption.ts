@@ -1,7 +1,7 @@
 /** Advice for an adoption or a way back that is refused, or that waits. */
 import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, SECRET_KEY } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
 import { createPasswordSecret } from "./secrets.ts";

@@ -1,6 +1,6 @@
 /** Chooses advice by the words of the API server, the scheduler, the kubelet or a server. Pure. */
 
-import { thousandths } from "../quantity.ts";
+import { thousandths } from "../settings/quantity.ts";
 import type { Advice } from "./advice.ts";
 import { ADVICE } from "./catalogue.ts";
 import type { AdvisedWorkload } from "./kubectl.ts";

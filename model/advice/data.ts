@@ -1,7 +1,7 @@
 /** Advice about a group's volumes, archive, passwords and TLS. */
 
 import { ANNOTATION } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import type { Advice } from "./advice.ts";
 import { change, command, look, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";

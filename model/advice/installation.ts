@@ -1,7 +1,7 @@
 /** Advice about redis-ha's own installation, and about the cluster. */
 
 import { DEDICATED_LABEL, POD_SECURITY } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, look, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

@@ -1,7 +1,7 @@
 /** Builds the kubectl commands of the catalogue from the facts of a workload. */
-import type { Workload } from "../comparison.ts";
+import type { Workload } from "../adoption/comparison.ts";
 import { ANNOTATION } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { command, type Wording } from "./advice.ts";
 
 type Annotations = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 /** Advice about Services and NetworkPolicies. */
 
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

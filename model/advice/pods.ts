@@ -1,7 +1,7 @@
 /** Advice for a pod that is refused, does not start, or makes no progress. */
 
 import { ANNOTATION, LABEL } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, look, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, setAnnotation } from "./kubectl.ts";
 

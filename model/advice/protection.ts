@@ -1,8 +1,8 @@
 /** Advice that lets a group survive more: its size, the places of its pods, and its guards. */
 
 import { ANNOTATION, GUARD_PORT } from "../names.ts";
-import { shell } from "../shell.ts";
-import { listed } from "../short.ts";
+import { shell } from "../text/shell.ts";
+import { listed } from "../text/short.ts";
 import { change, command, look, say, wait } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, setAnnotation } from "./kubectl.ts";
 

@@ -2,7 +2,7 @@
 
 import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, REPAIR, REQUEST } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

@@ -1,9 +1,9 @@
 /** Advice about memory, CPU and the limits of a server. */
 
-import type { Resize } from "../copies.ts";
 import { ANNOTATION } from "../names.ts";
-import { MIB, mebibytes } from "../pod-remarks.ts";
-import { shell } from "../shell.ts";
+import type { Resize } from "../servers/full-syncs.ts";
+import { MIB, mebibytes } from "../status/pod-remarks.ts";
+import { shell } from "../text/shell.ts";
 import { change, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
 

@@ -1,6 +1,6 @@
 /** Advice about a group's Secrets, and about the handlers' rights. */
 import { GROUPS_ROLE, HANDLERS_ACCOUNT, SECRET_KEY, TLS_FILES } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, joined, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace } from "./kubectl.ts";
 

@@ -1,8 +1,8 @@
 /** Advice that sends a command to one server. */
 import type { GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
 import { REDIS_PORT } from "../names.ts";
-import { MIB } from "../pod-remarks.ts";
-import { shell } from "../shell.ts";
+import { MIB } from "../status/pod-remarks.ts";
+import { shell } from "../text/shell.ts";
 import { change, command, look, say, type Wording } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

@@ -1,7 +1,7 @@
 /** Advice about the Services through which clients reach a group. */
 import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, LEADS_TO } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, say, type Wording } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

@@ -2,7 +2,7 @@
 
 import type { GroupId } from "../facts.ts";
 import { LABEL } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { command, look, say, wait } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 

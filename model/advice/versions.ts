@@ -1,7 +1,7 @@
 /** Advice about the versions of a group's servers. */
 import type { GroupId } from "../facts.ts";
 import { REQUEST } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
 

@@ -1,7 +1,7 @@
 /** Advice that changes a Deployment or StatefulSet. */
 
 import { ANNOTATION } from "../names.ts";
-import { shell } from "../shell.ts";
+import { shell } from "../text/shell.ts";
 import { change, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
 

@@ -47,7 +47,7 @@ export const FAILOVER = {
   countVotesMs: 120,
 } as const;
 
-/** The choice of a master after a total outage (handlers/policies/recover.ts). See also `recovery-wait`. */
+/** The choice of a master after a total outage (handlers/policies/recovery/recover.ts). See also `recovery-wait`. */
 export const RECOVERY = {
   /** during a password change: how long after a server's first answer a recovery waits at most for the sentinels' logins */
   loginsMs: 3000,
@@ -70,7 +70,7 @@ export const RECOVERY = {
   sameOutageMs: 60_000,
 } as const;
 
-/** The choice of the first master of a group (handlers/policies/bootstrap.ts). */
+/** The choice of the first master of a group (handlers/policies/recovery/bootstrap.ts). */
 export const BOOTSTRAP = {
   /**
    * How long to wait for the preferred first master before another pod is chosen. The pods do not start at the same

@@ -1,4 +1,4 @@
-/** How far a replica may be behind its master. The limits are times, so they hold at any rate of writes (model/caught-up.ts). */
+/** How far a replica may be behind its master. The limits are times, so they hold at any rate of writes (model/servers/caught-up.ts). */
 export const LAG = {
   /** A replica has caught up if it has every write older than this. The rest fits into `TRANSFER.catchUpMs`. */
   caughtUpMs: 500,

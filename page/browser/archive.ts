@@ -1,6 +1,6 @@
 /** Renders the card "Archive": how far the archive reaches, and its time line. */
-import { keepsMasterless } from "../../model/restore.ts";
-import { isBehind } from "../../model/status.ts";
+import { keepsMasterless } from "../../model/archive/restore.ts";
+import { isBehind } from "../../model/status/status.ts";
 import { MARK_WORD, type Mark, timeLine } from "../model/archive.ts";
 import { absolute, bytes } from "../model/format.ts";
 import type { GroupDetail } from "../wire.ts";

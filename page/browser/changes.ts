@@ -1,6 +1,6 @@
 /** Shows the latest changes of master and the former masters. Only the steps of the newest change are expanded. */
-import { meaningOf } from "../../model/step-meanings.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import { meaningOf } from "../../model/status/step-meanings.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import { absolute, stepTime } from "../model/format.ts";
 import { chartOf, type StepChart } from "../model/timeline-steps.ts";
 import { kindOf, spaced } from "../model/words.ts";

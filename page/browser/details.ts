@@ -1,6 +1,6 @@
 /** Renders the table of a group's pods. It shows the same facts as the group's diagram, in words and numbers. */
-import { memoryText, remarksOf } from "../../model/pod-remarks.ts";
-import type { MemberStatus } from "../../model/status.ts";
+import { memoryText, remarksOf } from "../../model/status/pod-remarks.ts";
+import type { MemberStatus } from "../../model/status/status.ts";
 import { duration, grouped } from "../model/format.ts";
 import { lagText } from "../model/picture.ts";
 import { downWord } from "../model/words.ts";

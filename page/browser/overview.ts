@@ -1,8 +1,8 @@
 /** The list of all groups, the worst state first. */
 
-import { plural } from "../../model/plural.ts";
-import { workText } from "../../model/work.ts";
-import { refusalOf, writesText } from "../../model/writes.ts";
+import { workText } from "../../model/servers/work.ts";
+import { refusalOf, writesText } from "../../model/status/writes.ts";
+import { plural } from "../../model/text/plural.ts";
 import { bytes, duration } from "../model/format.ts";
 import { type StateWord, spaced, wordOf } from "../model/words.ts";
 import type { GroupRow, Overview } from "../wire.ts";

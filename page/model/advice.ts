@@ -3,7 +3,7 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { refusalOf } from "../../model/writes.ts";
+import { refusalOf } from "../../model/status/writes.ts";
 import type { GroupDetail } from "../wire.ts";
 import { grouped } from "./format.ts";
 

@@ -1,6 +1,6 @@
 /** Lays out an archive's periods, gaps and changes of master on a time line. Pure. */
-import type { Span } from "../../model/archive.ts";
-import type { ArchiveStatus } from "../../model/status.ts";
+import type { Span } from "../../model/archive/archiver.ts";
+import type { ArchiveStatus } from "../../model/status/status.ts";
 import { absolute, duration } from "./format.ts";
 
 export interface Mark {

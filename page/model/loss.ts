@@ -1,7 +1,8 @@
 /** Determines whether the last change of master lost data, as far as that is known. Pure. */
-import { timelineOfRecord } from "../../model/change-reason.ts";
+
 import { REASON } from "../../model/reasons.ts";
-import type { MasterPeriod } from "../../model/status.ts";
+import { timelineOfRecord } from "../../model/status/change-reason.ts";
+import type { MasterPeriod } from "../../model/status/status.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { bytes } from "./format.ts";
 

@@ -2,7 +2,7 @@
  * Lays out the diagram of a group: a card for each pod, the Service's arrow and the replication links. All coordinates
  * are in px. The functions are pure.
  */
-import type { MemberStatus, RedisStatus } from "../../model/status.ts";
+import type { MemberStatus, RedisStatus } from "../../model/status/status.ts";
 import type { GroupDetail } from "../wire.ts";
 import { bytes, duration, grouped } from "./format.ts";
 import { downWord, type Tone } from "./words.ts";

@@ -1,5 +1,5 @@
 /** The chart of one change of master: each step is a bar that begins at the end of the step before. Pure. */
-import type { Timeline } from "../../model/timeline.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 
 export interface StepBar {
   readonly step: string;

@@ -1,12 +1,12 @@
 /** The summary of a group: which pod is the master, since when, why, whether data was lost, and what to do. Pure. */
 
-import { NAMES_A_CAUSE, withHelp } from "../../model/causes.ts";
-import { reasonOfChange, timelineOfRecord } from "../../model/change-reason.ts";
 import { REASON } from "../../model/reasons.ts";
-import type { Note, RestoreStatus } from "../../model/status.ts";
-import { REASON_OF, survivalText } from "../../model/survival.ts";
-import { workText } from "../../model/work.ts";
-import { refusalOf } from "../../model/writes.ts";
+import { workText } from "../../model/servers/work.ts";
+import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
+import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
+import type { Note, RestoreStatus } from "../../model/status/status.ts";
+import { refusalOf } from "../../model/status/writes.ts";
+import { REASON_OF, survivalText } from "../../model/workloads/survival.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
 import { bytes, clock, duration } from "./format.ts";

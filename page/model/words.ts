@@ -1,9 +1,9 @@
 /** Words, colours and shapes of states and reasons. No state is shown by colour alone. Pure. */
 
 import { REASON } from "../../model/reasons.ts";
-import type { Down, GroupState } from "../../model/status.ts";
-import { isAtRisk } from "../../model/survival.ts";
-import { type Intended, refusalOf } from "../../model/writes.ts";
+import type { Down, GroupState } from "../../model/status/status.ts";
+import { type Intended, refusalOf } from "../../model/status/writes.ts";
+import { isAtRisk } from "../../model/workloads/survival.ts";
 import type { GroupRow } from "../wire.ts";
 
 export type Tone = "ok" | "busy" | "warn" | "bad" | "mute";

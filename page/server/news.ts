@@ -1,6 +1,7 @@
 /** Keeps the latest notices of this process in memory, so that the page can show them. */
-import { withoutInvisible } from "../../model/invisible.ts";
+
 import { levelOf } from "../../model/reasons.ts";
+import { withoutInvisible } from "../../model/text/invisible.ts";
 import type { Occurrence } from "../../report/report.ts";
 import type { NewsItem } from "../wire.ts";
 

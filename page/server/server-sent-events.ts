@@ -8,7 +8,7 @@ import type { GroupView } from "../../handlers/group/loop.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
-import { withoutInvisible } from "../../model/invisible.ts";
+import { withoutInvisible } from "../../model/text/invisible.ts";
 import { MESSAGE, type ServingPod, TICK_MS } from "../wire.ts";
 import type { News } from "./news.ts";
 import { detailOf, rowOf } from "./summary.ts";

@@ -14,7 +14,7 @@ import {
   SENTINEL_PORT,
   secretName,
 } from "../../model/names.ts";
-import { type Timeline, unpackTimelines } from "../../model/timeline.ts";
+import { type Timeline, unpackTimelines } from "../../model/status/timeline.ts";
 import type { ClientPod, Target } from "./client-pod.ts";
 import {
   type Answered,

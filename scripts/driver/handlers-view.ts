@@ -5,8 +5,8 @@
 
 import { handlerPods } from "../../cli/handlers.ts";
 import type { GroupId } from "../../model/facts.ts";
-import type { GroupStatus, StatusAnswer } from "../../model/status.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import type { GroupStatus, StatusAnswer } from "../../model/status/status.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";
 
 const ADMIN_PORT = 8080;

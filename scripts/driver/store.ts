@@ -1,5 +1,5 @@
 /** Runs a real S3 store in a test cluster. It has its own namespace, so it outlives the namespace of a group. */
-import { SECRET_FILES } from "../../model/archive-settings.ts";
+import { SECRET_FILES } from "../../model/settings/archive-settings.ts";
 import { kubectl, load } from "../cluster/cluster.ts";
 import { MINIO_IMAGE } from "../cluster/object-store.ts";
 import type { K8s } from "./k8s.ts";

@@ -1,10 +1,10 @@
-/** Writes the table of docs/annotations.md from model/annotation-table.ts. */
+/** Writes the table of docs/annotations.md from model/settings/annotation-table.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { TABLE } from "../../model/annotation-table.ts";
+import { TABLE } from "../../model/settings/annotation-table.ts";
 import { table } from "../markdown.ts";
 
 export const ANNOTATIONS_PAGE = new URL("../../docs/annotations.md", import.meta.url);
-const MARKER = "<!-- Made by `npm run docs -- --reference` from model/annotation-table.ts. -->";
+const MARKER = "<!-- Made by `npm run docs -- --reference` from model/settings/annotation-table.ts. -->";
 
 const cell = (text: string): string => text.replaceAll("|", "\\|");
 

@@ -1,6 +1,6 @@
 /** The origin of a restore, from one archiver's process through MinIO to another. */
 import { expect, test } from "vitest";
-import { ARCHIVER_ENV } from "../../model/archive-settings.ts";
+import { ARCHIVER_ENV } from "../../model/settings/archive-settings.ts";
 import { OWNER, Pods, storeEnv } from "./lib/pods.ts";
 import { startStore } from "./lib/stores.ts";
 

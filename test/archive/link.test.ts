@@ -5,7 +5,7 @@ import { buffer } from "node:stream/consumers";
 import { describe, test } from "vitest";
 import { type Batch, Link } from "../../archive/stream/link.ts";
 import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
-import { RULES, USER } from "../../model/users.ts";
+import { RULES, USER } from "../../model/users/separate-users.ts";
 import { until } from "../boot/wait.ts";
 import { ALL_VERSIONS, type Server, Servers } from "./lib/redis.ts";
 

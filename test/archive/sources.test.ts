@@ -2,9 +2,9 @@
 import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, test } from "vitest";
-import { ARCHIVER_PORT } from "../../model/archive.ts";
-import { ARCHIVER_ENV } from "../../model/archive-settings.ts";
-import { RULES } from "../../model/users.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
+import { ARCHIVER_ENV } from "../../model/settings/archive-settings.ts";
+import { RULES } from "../../model/users/separate-users.ts";
 import { freePort } from "../unit/handlers/server.ts";
 import { createAuthority, writePair } from "../unit/webhook/certificate.ts";
 import { eventually, type Pod, Pods, rdbOf } from "./lib/pods.ts";

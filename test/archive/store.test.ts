@@ -21,7 +21,7 @@ import { archiveSource } from "../../archive/read/source.ts";
 import { STORE } from "../../archive/store/limits.ts";
 import { openStore, type Store } from "../../archive/store/store.ts";
 import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
-import { SECRET_FILES } from "../../model/archive-settings.ts";
+import { SECRET_FILES } from "../../model/settings/archive-settings.ts";
 import { forwardTo, listen } from "./lib/archived.ts";
 import { Servers, THOROUGH } from "./lib/redis.ts";
 import { STORE_KINDS, startStore } from "./lib/stores.ts";

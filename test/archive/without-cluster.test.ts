@@ -9,7 +9,7 @@ import { keyOf } from "../../archive/format/names.ts";
 import { listEntries } from "../../archive/read/objects.ts";
 import { openStore } from "../../archive/store/store.ts";
 import { EXIT } from "../../cli/exit.ts";
-import { formatLocation } from "../../model/archive-settings.ts";
+import { formatLocation } from "../../model/settings/archive-settings.ts";
 import { bundle } from "../../scripts/bundle.ts";
 import { Archived, seen, stored } from "./lib/archived.ts";
 import { programOf } from "./lib/redis.ts";

@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import type { Pod } from "./pod.ts";

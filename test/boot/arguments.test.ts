@@ -5,8 +5,8 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { type ServerBinary, serverBinaries } from "../servers/install.ts";
 import type { Pod } from "./pod.ts";
 import type { Variables } from "./running.ts";

@@ -3,12 +3,12 @@
  * (docs/design/pod-contract.md). The code is the real one, and the servers are stand-ins.
  */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { MIN_REPLICAS } from "../../handlers/model/min-replicas.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { livingMajority, sentinelsReaching } from "../../model/members.ts";
 import { freshMemory } from "../../model/memory.ts";
-import { MIN_REPLICAS } from "../../model/min-replicas.ts";
 import { ENV, REDIS_PORT } from "../../model/names.ts";
 import type { Action } from "../../model/plan.ts";
 import { GUARD } from "../../model/timing.ts";

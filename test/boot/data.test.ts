@@ -2,7 +2,7 @@
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";
 import { Sandbox } from "./sandbox.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { passwordKeyName } from "../../model/names.ts";
-import { lineOf, parseDeclarations } from "../../model/start-checksums.ts";
+import { lineOf, parseDeclarations } from "../../model/servers/start-checksums.ts";
 import { isFullRun } from "../full-run.ts";
 import { serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";

@@ -5,7 +5,7 @@
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { GUARD_REPORT_PARAMETER } from "../../model/guard.ts";
+import { GUARD_REPORT_PARAMETER } from "../../model/servers/guard.ts";
 import { GUARD } from "../../model/timing.ts";
 import { type Group, type Kind, OWN_TITLE, startGroup } from "./guarded-group.ts";
 import { GROUP, type Pod } from "./pod.ts";

@@ -1,9 +1,9 @@
 /** Starts three pods with real servers, sentinels and guards, and without handlers. */
 import { join } from "node:path";
 import type { TestContext } from "vitest";
-import { GUARD_REPORT_PARAMETER, type GuardReport, parseGuardReport } from "../../model/guard.ts";
 import { ENV, GUARD_PORT, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
-import { USER } from "../../model/users.ts";
+import { GUARD_REPORT_PARAMETER, type GuardReport, parseGuardReport } from "../../model/servers/guard.ts";
+import { USER } from "../../model/users/separate-users.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { ask, type Login } from "./ask.ts";
 import { renew } from "./certificates.ts";

@@ -11,7 +11,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Secret, Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL, MARK, masterServiceName, REDIS_PORT, SECRET_KEY, secretName, systemSecretName } from "../../model/names.ts";
-import { parseSettings } from "../../model/settings.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
 import { silentLog } from "../../report/log.ts";
 import { createMetrics } from "../../report/metrics.ts";
 import { type FakeApi, startFakeApi } from "../unit/kube/fake-api.ts";

@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
 import { ENV, INJECTED, PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
-import { NEEDED_COMMANDS } from "../../model/needed-commands.ts";
-import { RULES, replicaPassword, USER } from "../../model/users.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
+import { NEEDED_COMMANDS } from "../../model/servers/needed-commands.ts";
+import { RULES, replicaPassword, USER } from "../../model/users/separate-users.ts";
 import { busyboxBinary } from "../servers/install.ts";
 
 const run = promisify(execFile);

@@ -2,8 +2,8 @@
 import { mkdir, realpath, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
 import { ENV } from "../../model/names.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { serverBinaries } from "../servers/install.ts";
 import { Sandbox } from "./sandbox.ts";
 

@@ -6,8 +6,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import { groupStatus } from "../../handlers/status/group-status.ts";
 import { PATH } from "../../kube/paths.ts";
-import type { Announcement } from "../../model/announcement.ts";
 import { masterServiceName, REQUEST } from "../../model/names.ts";
+import type { Announcement } from "../../model/servers/announcement.ts";
 import { forChosen, isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { type Refusal, refuseHellos } from "./refusing-sentinels.ts";

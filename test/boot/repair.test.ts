@@ -2,9 +2,9 @@
 import { appendFile, readFile, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
-import { damageOf, repairRequest } from "../../model/damage.ts";
-import { lastError } from "../../model/last-error.ts";
+import { damageOf, repairRequest } from "../../handlers/policies/recovery/damage.ts";
+import { lastError } from "../../handlers/watch/last-error.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { SUPPORTED } from "../servers/supported.ts";
 import {
   AOF,

@@ -3,8 +3,8 @@
  * bypasses the boot script and reads the file that CONFIG REWRITE wrote.
  */
 import { expect, test } from "vitest";
-import { parseBootReport } from "../../model/boot-report.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { serverBinaries } from "../servers/install.ts";
 import { Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";

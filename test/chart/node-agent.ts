@@ -13,7 +13,7 @@ import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Node, Pod } from "../../kube/types.ts";
 import { NODE_AGENT, POD_SECURITY } from "../../model/names.ts";
-import { thousandths } from "../../model/quantity.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
 import { CHART } from "../../scripts/chart.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { buildProjectImages, down, kubeconfigPath, load, poweroff, up } from "../../scripts/cluster/cluster.ts";

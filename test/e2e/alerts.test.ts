@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseDocument } from "yaml";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import type { GroupStatus, StatusAnswer } from "../../model/status.ts";
+import type { GroupStatus, StatusAnswer } from "../../model/status/status.ts";
 import { wordOf } from "../../page/model/words.ts";
 import { load } from "../../scripts/cluster/cluster.ts";
 import { EXPORTER_IMAGE } from "../../scripts/cluster/images/exporter.ts";

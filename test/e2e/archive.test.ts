@@ -2,9 +2,9 @@
 import { expect } from "vitest";
 import { parseDocument } from "yaml";
 import { PATH } from "../../kube/paths.ts";
-import { SECRET_FILES } from "../../model/archive-settings.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { SECRET_FILES } from "../../model/settings/archive-settings.ts";
 import { Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { signal } from "../../scripts/driver/k8s.ts";
 import { archiveAt, quickstartWith, removeNamespace, untilArchived } from "../../scripts/driver/lost-namespace.ts";

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
-import type { Timeline } from "../../model/timeline.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import type { Group } from "../../scripts/driver/group.ts";
 import { timelines } from "../../scripts/driver/handlers-view.ts";
 import { type K8s, signal } from "../../scripts/driver/k8s.ts";

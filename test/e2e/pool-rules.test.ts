@@ -2,8 +2,8 @@
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, POOL, SYSTEM_NAMESPACE } from "../../model/names.ts";
-import { sizeOfClaim } from "../../model/pool.ts";
 import { REASON } from "../../model/reasons.ts";
+import { sizeOfClaim } from "../../model/volumes/pool.ts";
 import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
 import { CLAIM_SPEC } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";

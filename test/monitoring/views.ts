@@ -4,8 +4,8 @@ import { redisFact } from "../../handlers/observe/replies.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import type { GroupFacts, RedisFact } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
-import { MIB } from "../../model/pod-remarks.ts";
-import type { WorkloadsWant } from "../../model/writes.ts";
+import { MIB } from "../../model/status/pod-remarks.ts";
+import type { WorkloadsWant } from "../../model/status/writes.ts";
 import { change, expand, type Situation } from "../scenarios/expand.ts";
 import { START } from "../scenarios/words.ts";
 

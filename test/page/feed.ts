@@ -4,8 +4,8 @@
  */
 import fastify from "fastify";
 import type { GroupView } from "../../handlers/group/loop.ts";
-import { MIB } from "../../model/pod-remarks.ts";
 import { REASON } from "../../model/reasons.ts";
+import { MIB } from "../../model/status/pod-remarks.ts";
 import { createNews } from "../../page/server/news.ts";
 import { servePage } from "../../page/server/routes.ts";
 import type { PageSource } from "../../page/server/server-sent-events.ts";

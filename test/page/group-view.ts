@@ -7,10 +7,10 @@ import type { Timeline } from "../../handlers/act/keep-timeline.ts";
 import type { GroupView } from "../../handlers/group/loop.ts";
 import { decide } from "../../handlers/policies/decide.ts";
 import { nodeFact } from "../../handlers/watch/nodes.ts";
-import type { ArchiverStatus } from "../../model/archive.ts";
+import type { ArchiverStatus } from "../../model/archive/archiver.ts";
+import type { Restoration } from "../../model/archive/restore.ts";
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
-import type { Restoration } from "../../model/restore.ts";
 import { type Info, withInfo } from "../monitoring/views.ts";
 import { expand, type Situation } from "../scenarios/expand.ts";
 

@@ -12,7 +12,7 @@ import { SentinelHints } from "../../handlers/observe/sentinel-hints.ts";
 import type { Link } from "../../handlers/redis/link.ts";
 import type { MemberFact, Monitored, PodFact, SentinelUp } from "../../model/facts.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
-import { parseSettings } from "../../model/settings.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
 import { Running } from "../boot/running.ts";
 import { until } from "../boot/wait.ts";
 import type { ServerBinary } from "../servers/install.ts";

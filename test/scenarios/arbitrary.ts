@@ -16,7 +16,7 @@ import type {
 } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LABEL, PLACEHOLDER } from "../../model/names.ts";
-import { parseSettings } from "../../model/settings.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
 import { START } from "./words.ts";
 
 const DEFAULTS = parseSettings({ "redis-ha.io/cluster": "cache" }).settings;

@@ -6,9 +6,9 @@ import {
   REPLAY_ID_PREFIX,
   type Recording,
   type ReplayStage,
-} from "../../model/archive.ts";
+} from "../../model/archive/archiver.ts";
+import { parseRestoration, type Restoration } from "../../model/archive/restore.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { parseRestoration, type Restoration } from "../../model/restore.ts";
 import { START, Words } from "./words.ts";
 
 /** In a scenario, an ID that begins with `replay` is that of a replay. */

@@ -2,13 +2,13 @@
 import { randomBytes } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { decide } from "../../handlers/policies/decide.ts";
-import { updateUserRecord } from "../../handlers/policies/update-user-record.ts";
+import { updateUserRecord } from "../../handlers/policies/users/update-user-record.ts";
 import { plainText, recordIn, storedText } from "../../handlers/secrets/user-record-text.ts";
-import type { UsersFact } from "../../model/acl-users.ts";
 import type { GroupFacts, MemberFact, PodFact, RedisUp } from "../../model/facts.ts";
 import { freshMemory } from "../../model/memory.ts";
-import { longChecksum } from "../../model/start-checksums.ts";
-import type { UserRecord } from "../../model/user-record.ts";
+import { longChecksum } from "../../model/servers/start-checksums.ts";
+import type { UsersFact } from "../../model/users/acl-users.ts";
+import type { UserRecord } from "../../model/users/user-record.ts";
 import { expand } from "./expand.ts";
 
 type Users = Readonly<Record<string, string>>;

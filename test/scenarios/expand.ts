@@ -2,9 +2,10 @@
  * Expands the compact language of the scenario files to the facts that the policies read. A scenario has one line for
  * each Redis and each sentinel. Omitted values are those of a healthy group. README.md describes the language.
  */
+
+import { separateLost } from "../../handlers/model/lost-pods.ts";
 import type { ClaimFact, GroupFacts, MemberFact, PauseState, PodFact } from "../../model/facts.ts";
-import { separateLost } from "../../model/lost-pods.ts";
-import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings.ts";
+import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings/settings.ts";
 import { archiverOf } from "./archiver-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { outsiderOf, redisOf } from "./redis-facts.ts";

@@ -2,7 +2,7 @@
  * A scenario can describe each pod in one line, such as `terminating priority=0`. This file turns that line into facts.
  */
 import type { PodFact } from "../../model/facts.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { ipOf, type Lines, ms, START, Words } from "./words.ts";
 
 export function podOf(

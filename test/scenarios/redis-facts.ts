@@ -1,10 +1,10 @@
 /** A scenario describes each Redis server in one line, such as `master 1000`. This file turns that line into facts. */
 
-import { PLAYER } from "../../model/archive.ts";
+import { PLAYER } from "../../model/archive/archiver.ts";
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
-import { GUARD_STANDINGS } from "../../model/guard.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { GUARD_STANDINGS } from "../../model/servers/guard.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { idOf } from "./archiver-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { ipOf, type Lines, START, split, Words } from "./words.ts";

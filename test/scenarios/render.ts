@@ -1,10 +1,10 @@
 /** Writes an action as a line of text, to compare it with the expected plan in a scenario file. */
 
-import { PLAYER, REPLAY_ID_PREFIX } from "../../model/archive.ts";
+import { PLAYER, REPLAY_ID_PREFIX } from "../../model/archive/archiver.ts";
+import { NO_MASTER, type Restoration } from "../../model/archive/restore.ts";
 import type { MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import type { Action } from "../../model/plan.ts";
-import { NO_MASTER, type Restoration } from "../../model/restore.ts";
 import { nameAt } from "./words.ts";
 
 const list = (members: readonly MemberFact[]): string => members.map(({ pod }) => pod.name).join(" ") || "none";

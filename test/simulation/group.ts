@@ -2,10 +2,10 @@
 
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
+import { isRunning, parseRestoration } from "../../model/archive/restore.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, REQUEST, SECRET_KEY, secretName } from "../../model/names.ts";
-import { isRunning, parseRestoration } from "../../model/restore.ts";
-import { maxLagDefaultS } from "../../model/settings.ts";
+import { maxLagDefaultS } from "../../model/settings/settings.ts";
 import { type Route, Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
 import { EndpointController, NAMESPACE, NodeProxy } from "./cluster/controllers.ts";

@@ -3,7 +3,7 @@
  * Even after a fault, redis-ha must not promote a server that lacks the write if a healthy server has the write. The
  * functions below describe the exceptions.
  */
-import { MAX_LAG_OVERRUN_MS } from "../../model/settings.ts";
+import { MAX_LAG_OVERRUN_MS } from "../../model/settings/settings.ts";
 import { type Entry, writesOf } from "./servers/data.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import { type Trouble, Troubles } from "./troubles.ts";

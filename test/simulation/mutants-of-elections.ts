@@ -2,9 +2,9 @@
 import { change, type Mutant } from "./mutant.ts";
 
 const STANDING = "test/simulation/cluster/standing.ts";
-const STEPPED_DOWN = "handlers/policies/stepped-down.ts";
-const WITHOUT_COPY = "handlers/policies/without-copy.ts";
-const SENTINELS = "handlers/policies/sentinels.ts";
+const STEPPED_DOWN = "handlers/policies/failover/stepped-down.ts";
+const WITHOUT_COPY = "handlers/policies/replication/without-replica.ts";
+const SENTINELS = "handlers/policies/sentinels/sentinels.ts";
 
 export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
   {

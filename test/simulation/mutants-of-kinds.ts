@@ -22,7 +22,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     law: "a group becomes whole again after a loss",
     needs: "lost node",
     plan: "nodes-lost-one-after-another.json",
-    changes: [change("handlers/policies/lost-pods.ts", "withMajority(context, stuck)", "NOTHING")],
+    changes: [change("handlers/policies/sentinels/lost-pods.ts", "withMajority(context, stuck)", "NOTHING")],
   },
   {
     name: "the guard pauses too late",
@@ -52,7 +52,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "selector-merged-once.json",
     changes: [
       change(
-        "model/master-selector.ts",
+        "handlers/model/master-selector.ts",
         "present.filter(([key, value]) => wanted[key] !== value)",
         "present.filter(([key, value]) => key in wanted && wanted[key] !== value)",
       ),
@@ -64,14 +64,18 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     needs: "seven pods",
     plan: "three-of-seven-cut-off.json",
     changes: [
-      change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "Math.min(2, Math.floor((redisPods - 1) / 2))"),
+      change(
+        "model/settings/settings.ts",
+        "Math.max(0, Math.floor((redisPods - 1) / 2))",
+        "Math.min(2, Math.floor((redisPods - 1) / 2))",
+      ),
     ],
   },
   {
     name: "the group starts empty beside a plain Redis",
     law: "the data of a plain Redis is copied first",
     needs: "adoption",
-    changes: [change("handlers/policies/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
+    changes: [change("handlers/policies/adoption/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
   },
   {
     name: "a plain Redis stays a replica",
@@ -106,7 +110,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
         "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.trySecondAfterMs",
       ),
       change(
-        "handlers/policies/proof.ts",
+        "handlers/policies/failover/proof.ts",
         "?? handedOver(member, begun);",
         '?? handedOver(member, begun) ?? (member?.redis?.forMs > 3_600_000 ? "often silent" : undefined);',
       ),
@@ -119,7 +123,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "node-with-two-of-five-cut-off.json",
     changes: [
       change(
-        "handlers/policies/attach.ts",
+        "handlers/policies/replication/attach.ts",
         "redisMembers(facts).filter((member) => counts(member, found.member)).length",
         "new Set(redisMembers(facts).filter((member) => counts(member, found.member)).map(({ pod }) => pod.node)).size",
       ),
@@ -134,7 +138,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "outage-with-slow-disks.json",
     changes: [
       change(
-        "handlers/policies/recover.ts",
+        "handlers/policies/recovery/recover.ts",
         "if (loading.length > 0)",
         "if (loading.some(({ redis }) => Date.now() - redis.report.bootedAt < 3000))",
       ),
@@ -145,7 +149,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     law: "an empty dataset is data",
     needs: "queue",
     plan: "worked-off-queue-is-scaled-to-zero.json",
-    changes: [change("handlers/policies/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
+    changes: [change("handlers/policies/recovery/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
   },
   {
     name: "a group has all pods of its namespace",

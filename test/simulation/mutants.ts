@@ -23,7 +23,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "one replica is enough in every group",
     law: "a minority of the pods takes no writes",
     plan: "minority-of-five.json",
-    changes: [change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "redisPods >= 3 ? 1 : 0")],
+    changes: [change("model/settings/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "redisPods >= 3 ? 1 : 0")],
   },
   {
     name: "an offset that is behind counts as equal",
@@ -60,7 +60,11 @@ export const MUTANTS: readonly Mutant[] = [
         'return { end: "replica" };',
       ),
       // Also disable the policy `fence`. It would demote the second master in the next round, and so hide the mutant.
-      change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
+      change(
+        "handlers/policies/failover/fence.ts",
+        "if (others.length === 0) return NOTHING;",
+        "if (others.length >= 0) return NOTHING;",
+      ),
     ],
   },
   {
@@ -99,7 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a pause ends whatever the sentinels say",
     law: "a replaced master stays paused",
-    changes: [change("model/hold.ts", "if (isReplica) return undefined;", "return undefined;")],
+    changes: [change("handlers/model/hold.ts", "if (isReplica) return undefined;", "return undefined;")],
   },
   {
     name: "a timeout counts as proof",
@@ -107,7 +111,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "master-busy-for-a-moment.json",
     changes: [
       change(
-        "handlers/policies/proof.ts",
+        "handlers/policies/failover/proof.ts",
         "?? handedOver(member, begun);",
         '?? handedOver(member, begun) ?? (member?.redis?.state === "up" ? undefined : "silent");',
       ),
@@ -145,7 +149,11 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       // Disable the vote count, and also the earlier check for enough voters. That check would hide the mutant.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
-      change("handlers/policies/failover.ts", "if (watching.length < majority(facts)) return", "if (watching.length < 1) return"),
+      change(
+        "handlers/policies/failover/failover.ts",
+        "if (watching.length < majority(facts)) return",
+        "if (watching.length < 1) return",
+      ),
     ],
   },
   {
@@ -153,13 +161,17 @@ export const MUTANTS: readonly Mutant[] = [
     law: "a second master is demoted",
     plan: "lost-demotion.json",
     changes: [
-      change("handlers/policies/fence.ts", "if (others.length === 0) return NOTHING;", "if (others.length >= 0) return NOTHING;"),
+      change(
+        "handlers/policies/failover/fence.ts",
+        "if (others.length === 0) return NOTHING;",
+        "if (others.length >= 0) return NOTHING;",
+      ),
     ],
   },
   {
     name: "the confirmed master is demoted",
     law: "only a master that no sentinel names is demoted",
-    changes: [change("handlers/policies/fence.ts", "member !== found.member", "member === found.member")],
+    changes: [change("handlers/policies/failover/fence.ts", "member !== found.member", "member === found.member")],
   },
   {
     name: "a Redis without a master starts as one",
@@ -183,7 +195,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "deleted-pod-has-newest-data.json",
     changes: [
       change(
-        "handlers/policies/rank-for-recovery.ts",
+        "handlers/policies/recovery/rank-for-recovery.ts",
         "(right[index] ?? 0) - (left[index] ?? 0)",
         "(left[index] ?? 0) - (right[index] ?? 0)",
       ),
@@ -193,7 +205,11 @@ export const MUTANTS: readonly Mutant[] = [
     name: "every sentinel gets the first slot",
     law: "each sentinel has its own identity",
     changes: [
-      change("handlers/policies/sentinels.ts", "while (taken.has(slot)) slot += 1;\n    taken.add(slot);", "taken.add(slot);"),
+      change(
+        "handlers/policies/sentinels/sentinels.ts",
+        "while (taken.has(slot)) slot += 1;\n    taken.add(slot);",
+        "taken.add(slot);",
+      ),
     ],
   },
   {
@@ -201,7 +217,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "every sentinel monitors the master",
     changes: [
       change(
-        "handlers/policies/sentinels.ts",
+        "handlers/policies/sentinels/sentinels.ts",
         'actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });',
         "continue;",
       ),
@@ -217,7 +233,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "it goes on taking writes",
     law: "a master that is cut off stops taking writes",
     plan: "master-cut-off-with-a-client.json",
-    changes: [change("model/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "0")],
+    changes: [change("model/settings/settings.ts", "Math.max(0, Math.floor((redisPods - 1) / 2))", "0")],
   },
   {
     name: "no Service is moved",
@@ -246,7 +262,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "replicas follow the confirmed master",
     changes: [
       change(
-        "handlers/policies/attach.ts",
+        "handlers/policies/replication/attach.ts",
         '.map(({ member }) => ({ kind: "attach", member, master: found.address }));',
         '.map(({ member }) => ({ kind: "attach", member, master: { ip: "10.9.9.9", port: 6379 } }));',
       ),
@@ -260,12 +276,12 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "lag-then-two-deaths.json",
     changes: [
       change(
-        "handlers/policies/successor.ts",
+        "handlers/policies/failover/successor.ts",
         'if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;\n  return replid === "" || hasReplid(redis, replid);',
         'return redis.role === "replica";',
       ),
       change(
-        "handlers/policies/successor.ts",
+        "handlers/policies/failover/successor.ts",
         "one.redis.linkDownMs <= lostFor + FAILOVER.staleReplicaMs",
         "one.redis.offset >= 0",
       ),
@@ -278,7 +294,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "master-dies-as-freshest-replica-copies.json",
     changes: [
       change(
-        "handlers/policies/successor.ts",
+        "handlers/policies/failover/successor.ts",
         "redis.loading || redis.offset <= NO_OFFSET",
         "redis.loading || redis.syncing || redis.offset <= NO_OFFSET",
       ),
@@ -298,7 +314,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "labels show the role",
     changes: [
       change(
-        "handlers/policies/marks.ts",
+        "handlers/policies/routing/marks.ts",
         'member === found.member ? "master" : "replica"',
         'member === found.member ? "replica" : "master"',
       ),
@@ -309,7 +325,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "there is exactly one first master",
     changes: [
       change(
-        "handlers/policies/bootstrap.ts",
+        "handlers/policies/recovery/bootstrap.ts",
         "if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);",
         "if (up[0] !== undefined) return promoteFirst(context, up[facts.at % up.length] ?? up[0]);",
       ),

@@ -3,7 +3,7 @@
  * faults. If the run fails, the plan is minimized and stored in a file.
  */
 
-import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
+import { DOWN_AFTER_DEFAULT_MS } from "../../model/settings/annotation-table.ts";
 import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
 import { drawLifeSituation } from "./life-situations.ts";

@@ -1,5 +1,5 @@
 /** The faults of pods and nodes: a frozen or busy Redis, deletions, power failures, scaling and roll-outs. */
-import { OUT_OF_SERVICE } from "../../model/nodes.ts";
+import { OUT_OF_SERVICE } from "../../model/workloads/nodes.ts";
 import { isReady, type SimPod } from "./cluster/pod.ts";
 import type { Workload } from "./cluster/workload.ts";
 import type { Fault } from "./fault.ts";

@@ -1,5 +1,5 @@
 /** Draws the size of a dataset, and situations that only a large dataset makes dangerous (data-laws.ts). */
-import { DOWN_AFTER_DEFAULT_MS } from "../../model/annotation-table.ts";
+import { DOWN_AFTER_DEFAULT_MS } from "../../model/settings/annotation-table.ts";
 import type { Fault, Target } from "./fault.ts";
 import { type Durations, NO_TIME, totalMs } from "./servers/size.ts";
 import type { Shape } from "./shape.ts";

@@ -54,7 +54,8 @@ test("each folder imports only what docs/architecture.md allows", () => {
   const imports = IMPORTS.filter(({ file }) => PRODUCT.includes(file));
   expect(imports.length).toBeGreaterThan(PRODUCT.length);
   const forbidden = imports.filter(({ file, imported }) => {
-    const allowed = [folderOf(file), "model/", ...(RULES.get(folderOf(file)) ?? [])];
+    const shared = file.startsWith("handlers/") ? ["model/", "handlers/model/"] : ["model/"];
+    const allowed = [folderOf(file), ...shared, ...(RULES.get(folderOf(file)) ?? [])];
     return !allowed.some((path) => imported.startsWith(path));
   });
   expect(forbidden).toEqual([]);
@@ -78,7 +79,7 @@ test("handlers read the machine's clock only to compare it with times of objects
     "handlers/group/loop.ts",
     "handlers/pool/keeper.ts",
     "handlers/secrets/certificates.ts",
-    "handlers/watch/workloads.ts",
+    "handlers/watch/workload-refs.ts",
   ]);
 });
 

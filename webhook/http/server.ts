@@ -6,7 +6,7 @@ import type { Server } from "node:https";
 import type { PeerCertificate, TLSSocket } from "node:tls";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { pino } from "pino";
-import type { Pool } from "../../model/pool.ts";
+import type { Pool } from "../../model/volumes/pool.ts";
 import { admit, claimToRead } from "../admit.ts";
 import type { InjectConfig } from "../config.ts";
 import { asObject, type JsonObject } from "../json.ts";

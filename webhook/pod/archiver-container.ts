@@ -1,9 +1,9 @@
 /** Adds the archiver to the Redis pods of a group with the annotation `archive` or `from` (docs/archive.md). */
-import { ARCHIVER_PORT } from "../../model/archive.ts";
-import { ARCHIVER, ARCHIVER_ENV, envOfSettings } from "../../model/archive-settings.ts";
+import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import { ANNOTATION, ENV, INJECTED } from "../../model/names.ts";
-import { thousandths } from "../../model/quantity.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { ARCHIVER, ARCHIVER_ENV, envOfSettings } from "../../model/settings/archive-settings.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, covers, field, type JsonObject, named, objects, strings } from "../json.ts";
 import { needsArchiver, secretsOf } from "./archiver-secrets.ts";
 import { fromPod, groupEnv, text } from "./env.ts";

@@ -1,6 +1,6 @@
 /** The Secrets that only the archiver mounts. */
-import { ARCHIVER, hasArchiver, sourceSecret } from "../../model/archive-settings.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { ARCHIVER, hasArchiver, sourceSecret } from "../../model/settings/archive-settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { JsonObject } from "../json.ts";
 
 export const needsArchiver = (settings: GroupSettings): boolean => settings.role !== "sentinel" && hasArchiver(settings);

@@ -1,9 +1,9 @@
 /** Finds reasons why a pod cannot be injected, as messages for its user. */
 
-import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
-import { hasGuard } from "../../model/guard.ts";
 import { ANNOTATION, GUARD_PORT, INJECTED, SENTINEL_PORT } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { hasGuard } from "../../model/servers/guard.ts";
+import { ARCHIVER_VOLUMES } from "../../model/settings/archive-settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asObject, at, field, type JsonObject, named, objects } from "../json.ts";
 import { runsSentinel } from "./server-container.ts";
 

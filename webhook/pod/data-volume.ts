@@ -1,5 +1,5 @@
 /** Reads from a pod or template whether each pod can get an empty claim instead of its shared data volume. Pure. */
-import { isSibling } from "../../model/pool.ts";
+import { isSibling } from "../../model/volumes/pool.ts";
 import { asString, at, field, type JsonObject, named, objects } from "../json.ts";
 import type { ServerInPod } from "./password-source.ts";
 import { startText } from "./plain-server.ts";

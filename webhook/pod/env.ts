@@ -1,6 +1,5 @@
 /** Injects the environment variables that the boot scripts need in both the Redis and the sentinel container. */
 
-import { hasGuard } from "../../model/guard.ts";
 import {
   ENV,
   GUARD_PORT,
@@ -15,8 +14,9 @@ import {
   sentinelServiceName,
   systemSecretName,
 } from "../../model/names.ts";
-import { thousandths } from "../../model/quantity.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { hasGuard } from "../../model/servers/guard.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asNumber, at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import type { Patch, Path } from "./patch.ts";
 import type { PodView } from "./view.ts";

@@ -1,7 +1,8 @@
-/** Gives each pod of a StatefulSet the host name of the adopted pod, so that its DNS name follows the master (model/pod-hostname.ts). */
+/** Gives each pod of a StatefulSet the host name of the adopted pod, so that its DNS name follows the master (model/adoption/pod-hostname.ts). */
+
+import { hostnameIn, type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";
 import { ANNOTATION, LEADS_TO, MARK } from "../../model/names.ts";
-import { hostnameIn, type NamedWorkload, plainNamesOf } from "../../model/pod-hostname.ts";
-import { areOfOneStatefulSet, POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { areOfOneStatefulSet, POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import { asString, at, stringMap } from "../json.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView, StoredNames } from "./view.ts";

@@ -1,6 +1,7 @@
 /** Keeps a pod that runs to its end out of the group whose annotations it has. Pure. */
-import { mayRunToItsEnd } from "../../model/job-pods.ts";
+
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { mayRunToItsEnd } from "../../model/workloads/job-pods.ts";
 import { asString, at, field, type JsonObject, objects, stringMap, strings } from "../json.ts";
 import { type Operation, Patch } from "./patch.ts";
 import { startsServer } from "./server-container.ts";

@@ -3,7 +3,7 @@
  * generates a new password. The server then refuses clients and exporters that still use the previous password.
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, field, type JsonObject, objects, type StringMap } from "../json.ts";
 import { type PasswordPlace, passwordSource, passwordVariables, type ServerInPod } from "./password-source.ts";
 import { allOptions, startText } from "./plain-server.ts";

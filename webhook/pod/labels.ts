@@ -3,8 +3,8 @@
  * random value that lets the master Service select exactly one pod.
  */
 import { hash } from "node:crypto";
-import { ARCHIVER } from "../../model/archive-settings.ts";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { asString, at, field } from "../json.ts";
 import { needsArchiver } from "./archiver-secrets.ts";
 import type { Patch } from "./patch.ts";

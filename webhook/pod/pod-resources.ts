@@ -3,7 +3,7 @@
  * whose containers together request more than the pod does.
  */
 
-import { thousandths } from "../../model/quantity.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
 import { at, field, type JsonObject } from "../json.ts";
 import type { Patch } from "./patch.ts";
 

@@ -3,7 +3,7 @@
  * the clock in `InjectContext`.
  */
 
-import { parseSettings } from "../../model/settings.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
 import { checkArchiver, injectArchiver } from "./archiver-container.ts";
 import { injectEvictableVolumes } from "./autoscaler.ts";

@@ -1,7 +1,7 @@
 /** Gives a pod its own claim instead of the shared data volume of its template (docs/design/claims.md). Pure. */
 import { ANNOTATION, POOL } from "../../model/names.ts";
-import { inlineOriginal, isInline, poolOf, siblingName, siblingsOf } from "../../model/pool.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { inlineOriginal, isInline, poolOf, siblingName, siblingsOf } from "../../model/volumes/pool.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import { asObject, at, field, type JsonObject, named, objects, stringMap } from "../json.ts";
 import { dataVolumeOf } from "./data-volume.ts";
 import type { Patch } from "./patch.ts";

@@ -3,7 +3,7 @@
  * the pod. These containers always get resources, because a ResourceQuota may refuse a pod if a container has none.
  */
 
-import { thousandths } from "../../model/quantity.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
 import { asObject, at, field, type JsonObject, objects } from "../json.ts";
 
 /** The minimum CPU limit with which the boot container and a sentinel work well, in millicores. */

@@ -1,7 +1,8 @@
 /** Finds the container of the pod that runs Redis, or Sentinel. */
-import { ARCHIVER } from "../../model/archive-settings.ts";
+
 import { ANNOTATION, SENTINEL_PORT } from "../../model/names.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import { ARCHIVER } from "../../model/settings/archive-settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
 
 export interface ChosenContainer {

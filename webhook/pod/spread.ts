@@ -3,7 +3,7 @@
  * podAntiAffinity (docs/design/objects.md).
  */
 import { ANNOTATION, LABEL, PREFIX } from "../../model/names.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/stateful-set.ts";
+import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import { asArray, asObject, at, covers, field, type Json, type JsonObject, objects } from "../json.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";

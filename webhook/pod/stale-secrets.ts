@@ -2,8 +2,9 @@
  * Removes unneeded Secret volumes from a pod whose spec was copied from an injected pod. Otherwise the new pod could
  * mount another group's TLS Secret with its private key. The pod would also fail to start once that Secret is deleted.
  */
-import { ARCHIVER_VOLUMES } from "../../model/archive-settings.ts";
+
 import { INJECTED } from "../../model/names.ts";
+import { ARCHIVER_VOLUMES } from "../../model/settings/archive-settings.ts";
 import { at, field, objects } from "../json.ts";
 import { isArchiver } from "./archiver-container.ts";
 import { archiverVolumes } from "./archiver-secrets.ts";

@@ -3,7 +3,7 @@
  * into raw JSON. The API server validates an object only after the webhook, so a field of a wrong type counts as absent.
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { type GroupSettings, parseSettings } from "../../model/settings.ts";
+import { type GroupSettings, parseSettings } from "../../model/settings/settings.ts";
 import { asObject, asString, at, covers, field, type JsonObject, named, objects, type StringMap, stringMap } from "../json.ts";
 import { optsIn } from "./opt-in.ts";
 import type { ServerInPod } from "./password-source.ts";

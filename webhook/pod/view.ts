@@ -1,7 +1,7 @@
 /** The inputs that all steps of an injection share: the pod, its settings and the context of the request. */
 import { INJECTED, LABEL, MARK } from "../../model/names.ts";
-import type { Pool } from "../../model/pool.ts";
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import type { Pool } from "../../model/volumes/pool.ts";
 import type { InjectConfig } from "../config.ts";
 import { asString, at, field, type JsonObject, named, parseAnnotation, stringMap, strings } from "../json.ts";
 

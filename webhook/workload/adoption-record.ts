@@ -2,7 +2,7 @@
  * The record of an adoption, in the workload's annotation `redis-ha.io/adopted`. The webhook has no other memory. The record
  * lets it keep the settings that it derived from the plain Redis, and remove them when the workload leaves its group.
  */
-import type { Growth } from "../../model/growth.ts";
+import type { Growth } from "../../model/adoption/growth.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
 

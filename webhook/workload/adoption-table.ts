@@ -1,5 +1,5 @@
 /** Classifies a workload that runs a plain Redis, and says how each set-up is adopted. docs/adoption.md has the same rows. */
-import type { GroupSettings } from "../../model/settings.ts";
+import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { ServerInPod } from "../pod/password-source.ts";
 import { mentionsReplication } from "../pod/plain-server.ts";
 import type { WorkloadChange } from "./transition.ts";
@@ -112,6 +112,6 @@ function classifyServers(
   if (workload.kind === "Deployment") return settings.role === "replica" || replicates ? "replicated" : "independent";
   // A StatefulSet ends its last pod first. That is safe only if the pod is a replica, or keeps its data on a volume.
   // The handlers recognize such a replica by comparing it with another one, so they need three pods (`wasReplica` in
-  // handlers/policies/adopt.ts).
+  // handlers/policies/adoption/adopt.ts).
   return oldReplicas >= 3 && (oldStorage.hasClaimTemplates || replicates) ? "replicated" : "independent";
 }

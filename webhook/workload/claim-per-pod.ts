@@ -1,7 +1,7 @@
 /** Decides how the pods of a workload with one shared data volume get a claim each (docs/adoption.md, "Volumes"). Pure. */
 import { ANNOTATION, SCALE_ROLE } from "../../model/names.ts";
-import { thousandths } from "../../model/quantity.ts";
-import { missingForSibling } from "../../model/sibling-spec.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import { missingForSibling } from "../../model/volumes/sibling-spec.ts";
 import type { StringMap } from "../json.ts";
 import { dataVolumeOf, type VolumeObstacle } from "../pod/data-volume.ts";
 import type { WorkloadChange } from "./transition.ts";

@@ -1,8 +1,9 @@
 /** Warns when a setting switches the guard off as a side effect (docs/guard.md). */
-import { formatDuration } from "../../model/duration.ts";
-import { hasGuard } from "../../model/guard.ts";
+
 import { ANNOTATION, GUARD_PORT } from "../../model/names.ts";
-import { type GroupSettings, minReplicasFor } from "../../model/settings.ts";
+import { hasGuard } from "../../model/servers/guard.ts";
+import { formatDuration } from "../../model/settings/duration.ts";
+import { type GroupSettings, minReplicasFor } from "../../model/settings/settings.ts";
 
 /** The guards need a majority without the master's pod. */
 const FEWEST_PODS = 3;

@@ -2,7 +2,7 @@
  * Warns if the new image of a workload cannot read the data of the running pods. The roll-out would stop at the first
  * new pod. The versions come only from the tags of the images.
  */
-import { canRead, isKnown, type Release, writtenBy } from "../../model/rdb-format.ts";
+import { canRead, isKnown, type Release, writtenBy } from "../../model/servers/rdb-format.ts";
 import type { PodTemplate } from "../pod/template-reader.ts";
 import { releaseName, releaseOf } from "./release-tag.ts";
 

@@ -3,7 +3,7 @@
  * A lost password can be set again, so it gets a warning. Pure.
  */
 import { ANNOTATION } from "../../model/names.ts";
-import { isInline, isSibling } from "../../model/pool.ts";
+import { isInline, isSibling } from "../../model/volumes/pool.ts";
 import { hasPassword } from "../pod/known-password.ts";
 import { serverIn } from "../pod/template-reader.ts";
 import type { RollOutPlan } from "./roll-out.ts";

@@ -1,8 +1,8 @@
 /** Warns of a maxmemory with which the server cannot start, or is killed. A configuration file is not visible here. */
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { mebibytes } from "../../model/pod-remarks.ts";
-import { thousandths } from "../../model/quantity.ts";
-import { redisBytes } from "../../model/redis-size.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import { redisBytes } from "../../model/settings/redis-size.ts";
+import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { at } from "../json.ts";
 import { startText } from "../pod/plain-server.ts";
 import { type PodTemplate, serverIn } from "../pod/template-reader.ts";

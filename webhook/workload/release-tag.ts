@@ -2,7 +2,7 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
-import type { Release } from "../../model/rdb-format.ts";
+import type { Release } from "../../model/servers/rdb-format.ts";
 import { asString, field } from "../json.ts";
 import type { ServerInPod } from "../pod/password-source.ts";
 import { isOfficialImage } from "../pod/plain-server.ts";

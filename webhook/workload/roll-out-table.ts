@@ -6,7 +6,7 @@
  * new pod must copy the data, and then an old pod must stay until it has.
  */
 import { ANNOTATION } from "../../model/names.ts";
-import { isInline } from "../../model/pool.ts";
+import { isInline } from "../../model/volumes/pool.ts";
 import {
   ALL_PODS_IN_TURN,
   endsAllPods,

@@ -1,5 +1,5 @@
 /** Chooses `spec.replicas` and the roll-out strategy of a workload from the rows of roll-out-table.ts. Nothing else sets them. */
-import { type Growth, pendingReplicas } from "../../model/growth.ts";
+import { type Growth, pendingReplicas } from "../../model/adoption/growth.ts";
 import type { JsonObject } from "../json.ts";
 import type { Adoption } from "./adoption.ts";
 import {

@@ -1,7 +1,8 @@
 /** Compares the old and the new workload once, and names the transition. All workload rules decide from this value. */
-import { isInline, type Pool } from "../../model/pool.ts";
-import type { GroupSettings } from "../../model/settings.ts";
-import { missingForSibling } from "../../model/sibling-spec.ts";
+
+import type { GroupSettings } from "../../model/settings/settings.ts";
+import { isInline, type Pool } from "../../model/volumes/pool.ts";
+import { missingForSibling } from "../../model/volumes/sibling-spec.ts";
 import { isSameTemplate, type PodTemplate, readStorage, readTemplate, type Storage } from "../pod/template-reader.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 

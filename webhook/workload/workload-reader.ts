@@ -3,10 +3,10 @@
  * rules look into raw JSON. The API server validates an object only after the webhook, so a field of a wrong type counts
  * as absent.
  */
-import { isRollingOut, type Progress } from "../../model/growth.ts";
+import { isRollingOut, type Progress } from "../../model/adoption/growth.ts";
 import { ADOPTED, ANNOTATION, PREFIX } from "../../model/names.ts";
-import { parseSettings } from "../../model/settings.ts";
-import { keysWithMistypedPrefix } from "../../model/unknown-keys.ts";
+import { parseSettings } from "../../model/settings/settings.ts";
+import { keysWithMistypedPrefix } from "../../model/settings/unknown-keys.ts";
 import { asNumber, asObject, asString, at, field, objects, parseAnnotation, type StringMap, stringMap } from "../json.ts";
 import { optsIn } from "../pod/opt-in.ts";
 import { type PodTemplate, readTemplate } from "../pod/template-reader.ts";

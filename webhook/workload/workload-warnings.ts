@@ -1,10 +1,10 @@
 /** Warnings about a workload that the webhook accepts as it is. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import type { Role } from "../../model/annotation-table.ts";
 import { ANNOTATION, masterServiceName } from "../../model/names.ts";
-import { isInline, siblingsOf } from "../../model/pool.ts";
-import { lacksModel, siblingSize } from "../../model/sibling-spec.ts";
+import type { Role } from "../../model/settings/annotation-table.ts";
+import { isInline, siblingsOf } from "../../model/volumes/pool.ts";
+import { lacksModel, siblingSize } from "../../model/volumes/sibling-spec.ts";
 import { codeThatNeedsMaster } from "../pod/start-code.ts";
 import { serverIn, unusedClaimTemplateOf } from "../pod/template-reader.ts";
 import { claimWayOf } from "./claim-per-pod.ts";

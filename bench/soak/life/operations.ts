@@ -4,7 +4,7 @@ import { nodeFact } from "../../../handlers/watch/nodes.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node, PersistentVolumeClaim } from "../../../kube/types.ts";
 import { SECRET_KEY, secretName } from "../../../model/names.ts";
-import { claimsOf } from "../../../model/pool.ts";
+import { claimsOf } from "../../../model/volumes/pool.ts";
 import { poweroff, poweron } from "../../../scripts/cluster/cluster.ts";
 import { require_ } from "../../../scripts/driver/group-answers.ts";
 import { install, SYSTEM } from "../../../scripts/driver/k8s.ts";

@@ -1,8 +1,8 @@
 /** Judges what a server holds. All steps of a restore, and the choice of the data to start with, use this one judgement. */
-import { isReplayId } from "../../../model/archive.ts";
+import { isReplayId } from "../../../model/archive/archiver.ts";
+import type { Playing, Undoing } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { hasReplid, type RedisMember } from "../../../model/members.ts";
-import type { Playing, Undoing } from "../../../model/restore.ts";
 import { hasAllOf, replayOf } from "./player.ts";
 
 /**

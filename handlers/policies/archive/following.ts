@@ -2,10 +2,9 @@
  * The step "following": the player replicates from its archiver, and the other servers from the player. All are
  * replicas, so they serve reads and refuse writes.
  */
-import { PLAYER, type Replay } from "../../../model/archive.ts";
-import { follows } from "../../../model/archive-settings.ts";
+import { PLAYER, type Replay } from "../../../model/archive/archiver.ts";
+import { type Following, NO_MASTER, RESTORE_WORD } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
-import { whyNotRouted } from "../../../model/master-selector.ts";
 import {
   addressOf,
   highestEpoch,
@@ -17,12 +16,13 @@ import {
 } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
-import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { type Following, NO_MASTER, RESTORE_WORD } from "../../../model/restore.ts";
+import { follows } from "../../../model/settings/archive-settings.ts";
+import { plural } from "../../../model/text/plural.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
+import { whyNotRouted } from "../../model/master-selector.ts";
+import { rank } from "../failover/successor.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
-import { rank } from "../successor.ts";
 import { contentOf } from "./content.ts";
 import { end, refusing, removeMaster, replicate } from "./masterless.ts";
 import { hasAllOf, playerOf, replayOf, replayRefusalOf } from "./player.ts";

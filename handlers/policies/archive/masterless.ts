@@ -1,4 +1,6 @@
 /** Keeps a group without a master during a restore, and gives it one at the end. */
+
+import type { Ended } from "../../../model/archive/restore.ts";
 import type { Address, GroupFacts } from "../../../model/facts.ts";
 import {
   highestEpoch,
@@ -12,7 +14,6 @@ import {
 } from "../../../model/members.ts";
 import type { Action, PromoteAction } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { Ended } from "../../../model/restore.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
 
 export const unmonitor = (facts: GroupFacts): Action[] =>

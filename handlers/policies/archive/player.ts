@@ -1,10 +1,10 @@
 /** Chooses and finds the player: the pod whose Redis loads a replay. */
-import type { PlaySource, Replay } from "../../../model/archive.ts";
+import type { PlaySource, Replay } from "../../../model/archive/archiver.ts";
+import type { Restoration } from "../../../model/archive/restore.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
-import type { Restoration } from "../../../model/restore.ts";
-import { newestRevision, priorityOf, willStay } from "../successor.ts";
+import { newestRevision, priorityOf, willStay } from "../failover/successor.ts";
 import { bestBy, order } from "./steps.ts";
 
 /** The player becomes the master. The newest revision comes first, because a user may have corrected the source in it. */

@@ -1,13 +1,13 @@
-/** The step "playing", with one function for each of its phases (model/restore.ts). */
-import { PLAYER } from "../../../model/archive.ts";
-import { follows } from "../../../model/archive-settings.ts";
+/** The step "playing", with one function for each of its phases (model/archive/restore.ts). */
+import { PLAYER } from "../../../model/archive/archiver.ts";
+import { NO_MASTER, PHASES, type Phase, type Playing, RESTORE_WORD, type Restoration } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { hasReplid, isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import type { Action } from "../../../model/plan.ts";
-import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { NO_MASTER, PHASES, type Phase, type Playing, RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
+import { follows } from "../../../model/settings/archive-settings.ts";
+import { plural } from "../../../model/text/plural.ts";
 import { ARCHIVING, CAUSES } from "../../../model/timing.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
 import { contentOf } from "./content.ts";

@@ -1,15 +1,15 @@
 /** Makes one archiver record, beside a replica if it can, and reports what keeps writes from the archive. */
 
-import { hasCopy } from "../../../model/data-state.ts";
+import { isRunning } from "../../../model/archive/restore.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
-import { minReplicasOf } from "../../../model/min-replicas.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { isRunning } from "../../../model/restore.ts";
+import { hasCopy } from "../../../model/servers/data-state.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
+import { minReplicasOf } from "../../model/min-replicas.ts";
+import { newestRevision, willStay } from "../failover/successor.ts";
 import { NOTHING, type Policy } from "../policy.ts";
-import { newestRevision, willStay } from "../successor.ts";
 import { bestBy, order, sourceName, timeText, toSeeLog } from "./steps.ts";
 
 /** Without a master it gives no order: the recorder may have the last writes of the group. */

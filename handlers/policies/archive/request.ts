@@ -1,3 +1,12 @@
+import {
+  type Checking,
+  isRunning,
+  keepsMasterless,
+  type Playing,
+  parseRestoreRequest,
+  RESTORE_WORD,
+  type Restoration,
+} from "../../../model/archive/restore.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   isRecording,
@@ -12,18 +21,9 @@ import {
 } from "../../../model/members.ts";
 import { ANNOTATION, REQUEST } from "../../../model/names.ts";
 import type { Action, MarkRestorationAction } from "../../../model/plan.ts";
-import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
-import {
-  type Checking,
-  isRunning,
-  keepsMasterless,
-  type Playing,
-  parseRestoreRequest,
-  RESTORE_WORD,
-  type Restoration,
-} from "../../../model/restore.ts";
-import { listed } from "../../../model/short.ts";
+import { plural } from "../../../model/text/plural.ts";
+import { listed } from "../../../model/text/short.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
 import type { Context, Step } from "../policy.ts";
 import { contentOf } from "./content.ts";

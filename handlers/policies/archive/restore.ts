@@ -1,7 +1,8 @@
-/** Carries a restore through the steps of its record on the master Service (model/restore.ts). */
-import { follows } from "../../../model/archive-settings.ts";
+/** Carries a restore through the steps of its record on the master Service (model/archive/restore.ts). */
+
+import { RESTORE_WORD, type Restoration } from "../../../model/archive/restore.ts";
 import { missedAnswer } from "../../../model/members.ts";
-import { RESTORE_WORD, type Restoration } from "../../../model/restore.ts";
+import { follows } from "../../../model/settings/archive-settings.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { following } from "./following.ts";

@@ -1,10 +1,10 @@
 /** Turns the facts into the columns of the table in start-table.ts. */
-import { type HistoryEnd, isReplayId, type LastWrite, type Lineage, type Replay } from "../../../model/archive.ts";
+import { type HistoryEnd, isReplayId, type LastWrite, type Lineage, type Replay } from "../../../model/archive/archiver.ts";
 import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../model/facts.ts";
 import { hasReplid, type RedisMember, redisUp } from "../../../model/members.ts";
 import { isClaim } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { dataTime, fileTime, hasOnlyFiles, isEmptied, isLastMaster, predatesPromotion } from "../rank-for-recovery.ts";
+import { dataTime, fileTime, hasOnlyFiles, isEmptied, isLastMaster, predatesPromotion } from "../recovery/rank-for-recovery.ts";
 import { contentOf } from "./content.ts";
 import { choosePlayer, replayOf } from "./player.ts";
 import type { InArchive, InPods } from "./start-table.ts";

@@ -1,15 +1,15 @@
 /** Names the sources of a start, each with the command that chooses it. */
-import type { HistoryEnd, Replay } from "../../../model/archive.ts";
+import type { HistoryEnd, Replay } from "../../../model/archive/archiver.ts";
+import { RESTORE_WORD } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import type { RedisMember } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import type { Notice } from "../../../model/plan.ts";
-import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { RESTORE_WORD } from "../../../model/restore.ts";
-import { listed } from "../../../model/short.ts";
-import { toChoose } from "../promote-on-request.ts";
-import type { Restored } from "../replaced-claims.ts";
+import { plural } from "../../../model/text/plural.ts";
+import { listed } from "../../../model/text/short.ts";
+import { toChoose } from "../failover/promote-on-request.ts";
+import type { Restored } from "../recovery/replaced-claims.ts";
 import { hasKeys, readingOf, type StartCandidate } from "./start-sources.ts";
 import type { InArchive, StartOutcome, StartRow } from "./start-table.ts";
 import { sourceName, timeText, toRequest, toSeeLog } from "./steps.ts";

@@ -1,14 +1,15 @@
 /** Before `adopt`, `bootstrap` or `recover` makes a master: looks up which data the group starts with (start-table.ts). */
+
+import { isRunning } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { isRecording } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { isRunning } from "../../../model/restore.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
+import { toChoose } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
-import { toChoose } from "../promote-on-request.ts";
-import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../replaced-claims.ts";
+import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../recovery/replaced-claims.ts";
 import { play, playedBy, replayRefusalOf } from "./player.ts";
 import { giveUpRestore, needsMaster } from "./request.ts";
 import { hasKeys, inArchive, isChecked, type Reading, readingOf, type StartCandidate } from "./start-sources.ts";

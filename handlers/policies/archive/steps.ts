@@ -1,11 +1,11 @@
 /** The actions and words that the policies of the archive share. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
-import type { Order, PlaySource } from "../../../model/archive.ts";
-import { ARCHIVER, type ArchiveSettings, shortLocation } from "../../../model/archive-settings.ts";
+import type { Order, PlaySource } from "../../../model/archive/archiver.ts";
+import type { Restoration } from "../../../model/archive/restore.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import type { Action, MarkRestorationAction, Notice } from "../../../model/plan.ts";
-import type { Restoration } from "../../../model/restore.ts";
+import { ARCHIVER, type ArchiveSettings, shortLocation } from "../../../model/settings/archive-settings.ts";
 import type { Context, Step } from "../policy.ts";
 
 export const order = ({ pod }: MemberFact, given: Order): Action => ({ kind: "order", pod, order: given });

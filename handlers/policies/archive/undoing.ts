@@ -1,14 +1,14 @@
 /** The step "undoing": after a failed replay, promotes a server that has kept the former data, or halts. */
-import { PLAYER } from "../../../model/archive.ts";
+import { PLAYER } from "../../../model/archive/archiver.ts";
+import { NO_MASTER, type Undoing } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
-import { plural } from "../../../model/plural.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { NO_MASTER, type Undoing } from "../../../model/restore.ts";
+import { plural } from "../../../model/text/plural.ts";
+import { toChoose } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
-import { toChoose } from "../promote-on-request.ts";
-import { rankForRecovery } from "../rank-for-recovery.ts";
+import { rankForRecovery } from "../recovery/rank-for-recovery.ts";
 import { contentOf } from "./content.ts";
 import { end, refusing, replicate } from "./masterless.ts";
 import { choosePlayer, playedBy, playerOf } from "./player.ts";

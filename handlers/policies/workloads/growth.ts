@@ -1,11 +1,11 @@
 /**
- * Scales a Deployment of one pod after its roll-out, to the number that the webhook has held back (model/growth.ts). While redis-ha
+ * Scales a Deployment of one pod after its roll-out, to the number that the webhook has held back (model/adoption/growth.ts). While redis-ha
  * cannot manage a group, no policy runs, so the growth waits too: the new pods could not join.
  */
 import type { GroupFacts } from "../../../model/facts.ts";
 import { WRITE_AGAIN_MS } from "../../../model/timing.ts";
-import { deploymentOf } from "../../../model/workload-of.ts";
-import type { GrowAction, WorkloadFact } from "../../../model/workloads.ts";
+import { deploymentOf } from "../../../model/workloads/workload-of.ts";
+import type { GrowAction, WorkloadFact } from "../../../model/workloads/workloads.ts";
 import { NOTHING, type Policy } from "../policy.ts";
 import { oncePerVersion } from "./writes.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
-import { deploymentOf } from "../../../model/workload-of.ts";
+import { deploymentOf } from "../../../model/workloads/workload-of.ts";
 
 /** The master's pod, if it is the only one that its ReplicaSet keeps. Only then can it be the last pod of its Deployment. */
 export function loneMaster(pods: readonly PodFact[]): { readonly uid: string; readonly deployment: string } | undefined {

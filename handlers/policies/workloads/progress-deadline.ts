@@ -6,9 +6,9 @@
 import type { GroupFacts } from "../../../model/facts.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { WRITE_AGAIN_MS } from "../../../model/timing.ts";
-import { deploymentOf } from "../../../model/workload-of.ts";
-import type { RenewDeadlineAction, WorkloadCondition, WorkloadFact } from "../../../model/workloads.ts";
-import { awaitsWork } from "../long-work.ts";
+import { deploymentOf } from "../../../model/workloads/workload-of.ts";
+import type { RenewDeadlineAction, WorkloadCondition, WorkloadFact } from "../../../model/workloads/workloads.ts";
+import { awaitsWork } from "../diagnosis/long-work.ts";
 import { NOTHING, type Policy } from "../policy.ts";
 import { oncePerVersion } from "./writes.ts";
 

@@ -1,5 +1,5 @@
 /** A Deployment's fact outlasts the round that writes to it, so a policy must remember what it has planned. */
-import type { GrowAction, PlannedWrites, RenewDeadlineAction } from "../../../model/workloads.ts";
+import type { GrowAction, PlannedWrites, RenewDeadlineAction } from "../../../model/workloads/workloads.ts";
 
 /**
  * Keeps those of the wanted writes that are not planned yet for this version of their Deployment, or were planned `againMs` ago.

@@ -9,7 +9,7 @@ import { requestsOf } from "../../../archive/play/requests.ts";
 import { type ArchiveWish, archiveSource } from "../../../archive/read/source.ts";
 import { Recorder, type RecorderOptions } from "../../../archive/record/recorder.ts";
 import type { Store } from "../../../archive/store/store.ts";
-import { RETENTION } from "../../../model/archive-settings.ts";
+import { RETENTION } from "../../../model/settings/archive-settings.ts";
 import { pause, until } from "../../boot/wait.ts";
 import { PATIENCE_MS, type Server, Servers, type Version } from "./redis.ts";
 import type { StoreServer } from "./stores.ts";

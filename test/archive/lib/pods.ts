@@ -14,9 +14,9 @@ import {
   parseArchiverInfo,
   type Replay,
   type ReplayStage,
-} from "../../../model/archive.ts";
-import { ARCHIVER_ENV, formatLocation, type StoreLocation } from "../../../model/archive-settings.ts";
+} from "../../../model/archive/archiver.ts";
 import { ENV } from "../../../model/names.ts";
+import { ARCHIVER_ENV, formatLocation, type StoreLocation } from "../../../model/settings/archive-settings.ts";
 import { bundle } from "../../../scripts/bundle.ts";
 import { pause, until } from "../../boot/wait.ts";
 import { PATIENCE_MS, type Server, type ServerOptions, Servers } from "./redis.ts";

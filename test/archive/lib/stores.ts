@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { CreateBucketCommand, ListObjectsV2Command, S3Client } from "@aws-sdk/client-s3";
-import { SECRET_FILES, type StoreLocation } from "../../../model/archive-settings.ts";
+import { SECRET_FILES, type StoreLocation } from "../../../model/settings/archive-settings.ts";
 import { condaPrefix } from "../../../scripts/cluster/build/conda.ts";
 import { MINIO } from "../../../scripts/cluster/object-store.ts";
 import { until } from "../../boot/wait.ts";

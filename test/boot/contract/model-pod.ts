@@ -1,7 +1,7 @@
 /** Runs the simulator's model of a pod against the stand-ins of stand-in-group.ts. The test must mock `ask`. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { vi } from "vitest";
-import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../../model/guard.ts";
+import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../../model/servers/guard.ts";
 import type { Pod } from "../../simulation/cluster/boot.ts";
 import { peers } from "../../simulation/cluster/guard-task.ts";
 import { Standing } from "../../simulation/cluster/standing.ts";

@@ -1,6 +1,7 @@
 /** Stand-ins for the servers and sentinels of a group. The scripts, the guard and their models all get these replies. */
-import { GUARD_REPORT_PARAMETER } from "../../../model/guard.ts";
+
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { ipOf, Words } from "../../scenarios/words.ts";
 import { GROUP } from "../pod.ts";
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { blocking, blockingEgress, type NetworkPolicy } from "../../../cli/doctor/network.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Node, Pod } from "../../../kube/types.ts";
-import { ARCHIVER_PORT } from "../../../model/archive.ts";
+import { ARCHIVER_PORT } from "../../../model/archive/archiver.ts";
 import { GUARD_PORT, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { POD_NETWORK } from "../../../scripts/cluster/layout.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";

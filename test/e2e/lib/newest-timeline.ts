@@ -1,6 +1,6 @@
 /** Reads the timeline in which the handlers recorded the steps of the last change of master. */
 import { expect } from "vitest";
-import type { Timeline } from "../../../model/timeline.ts";
+import type { Timeline } from "../../../model/status/timeline.ts";
 import type { Group } from "../../../scripts/driver/group.ts";
 import { waitUntil } from "../../../scripts/driver/wait.ts";
 

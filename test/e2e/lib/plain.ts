@@ -5,7 +5,7 @@ import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, Pod } from "../../../kube/types.ts";
 import { ANNOTATION, LABEL, REDIS_PORT } from "../../../model/names.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { kubectlCommand } from "../../../scripts/cluster/operate.ts";
 import { run } from "../../../scripts/cluster/process.ts";
 import type { Target } from "../../../scripts/driver/client-pod.ts";

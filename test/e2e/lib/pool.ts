@@ -1,7 +1,7 @@
 /** A plain Deployment with one claim, for the tests of the pool. */
 import { expect } from "vitest";
 import { readPool } from "../../../handlers/pool/claims.ts";
-import { claimsOf, type Pool } from "../../../model/pool.ts";
+import { claimsOf, type Pool } from "../../../model/volumes/pool.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
 import { GROUP, Plain, STEP_MS } from "./plain.ts";
 import type { Space } from "./scenario.ts";

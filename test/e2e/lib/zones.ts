@@ -1,6 +1,6 @@
 /** A cluster with three nodes in three zones, and a fourth, cordoned node for clients. */
 import { askHandlers } from "../../../cli/handlers.ts";
-import type { GroupStatus } from "../../../model/status.ts";
+import type { GroupStatus } from "../../../model/status/status.ts";
 import { nodeNames, up } from "../../../scripts/cluster/cluster.ts";
 import type { Group } from "../../../scripts/driver/group.ts";
 import { connectK8s, installFromSources, type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";

@@ -3,8 +3,8 @@
  * the comments are functions of docker/boot/lib.sh.
  */
 import { flatFields, infoFields } from "../../../handlers/observe/replies.ts";
-import { GUARD_REPORT_PARAMETER } from "../../../model/guard.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { SENTINELS } from "../../../model/timing.ts";
 import { ask } from "../servers/server.ts";
 import type { Network } from "../world/network.ts";

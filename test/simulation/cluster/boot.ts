@@ -3,10 +3,10 @@
  * `Watcher` have the names of the functions in watch.sh and lib.sh.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { HELD, MAX_LAG } from "../../../handlers/model/hold.ts";
 import { flatFields } from "../../../handlers/observe/replies.ts";
-import { HELD, MAX_LAG } from "../../../model/hold.ts";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
-import { minReplicasFor } from "../../../model/settings.ts";
+import { minReplicasFor } from "../../../model/settings/settings.ts";
 import { GUARD } from "../../../model/timing.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
 import {

@@ -1,7 +1,8 @@
 /** Simulates the processes in a pod's containers: the shell scripts of redis-ha, Redis and the sentinel. */
+
+import { sentinelIdOf } from "../../../handlers/policies/sentinels/sentinel-identity.ts";
 import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
-import { sentinelIdOf } from "../../../model/sentinel-identity.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
 import { SimArchiver } from "../servers/archiver.ts";
 import { RedisServer } from "../servers/redis.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";

@@ -4,7 +4,7 @@ import type { Disk } from "../servers/data.ts";
 /** With `appendonly yes`, a snapshot is newer only if it began this many ms after the last change of the append-only file. */
 const LATER_MS = 1000;
 
-/** The fields of the boot report (model/boot-report.ts) about the files. Their newest time is that of the data that is loaded. */
+/** The fields of the boot report (model/servers/boot-report.ts) about the files. Their newest time is that of the data that is loaded. */
 export function describeFiles({ kind, modifiedAt }: Disk): string {
   const rdbAt = kind === "rdb" ? modifiedAt : 0;
   const aofAt = kind === "aof" ? modifiedAt : 0;

@@ -1,5 +1,5 @@
 /** Builds the Pod object for the simulated API server, with or without the changes of the redis-ha webhook. */
-import { ARCHIVER, ARCHIVER_ENV } from "../../../model/archive-settings.ts";
+
 import {
   ANNOTATION,
   ENV,
@@ -11,6 +11,7 @@ import {
   SECRET_KEY,
   secretName,
 } from "../../../model/names.ts";
+import { ARCHIVER, ARCHIVER_ENV } from "../../../model/settings/archive-settings.ts";
 import type { Meta, Thing } from "./api.ts";
 import { NAMESPACE } from "./controllers.ts";
 import type { Ownership } from "./workload-objects.ts";

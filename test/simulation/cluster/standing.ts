@@ -3,8 +3,9 @@
  * methods have the names of the functions there. The guard's own connection is not simulated: this model reads and
  * changes its server directly while that server answers.
  */
-import { GUARD_REPORT_PARAMETER, type GuardReport } from "../../../model/guard.ts";
+
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD_REPORT_PARAMETER, type GuardReport } from "../../../model/servers/guard.ts";
 import { GUARD, SENTINELS } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";
 import {

@@ -1,6 +1,6 @@
 /** The objects of one workload in the simulated API server: a StatefulSet with its claims, or a Deployment with its ReplicaSets. */
 import { ADOPTED, ANNOTATION } from "../../../model/names.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import type { ApiServer, Json, Meta, Thing } from "./api.ts";
 import { NAMESPACE } from "./controllers.ts";
 
@@ -35,7 +35,7 @@ export class WorkloadObjects {
   readonly #kind: "StatefulSet" | "Deployment";
   readonly #plural: string;
   #template: Template;
-  /** the number of pods that the webhook has held back until the roll-out has ended (model/growth.ts) */
+  /** the number of pods that the webhook has held back until the roll-out has ended (model/adoption/growth.ts) */
   #growth: number | undefined;
   /** the last status as text, so that an unchanged one is not written again */
   #reported = "";

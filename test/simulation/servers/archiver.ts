@@ -1,4 +1,4 @@
-/** A stand-in for the archiver and its store. It takes the orders of model/archive.ts, and plays the end of the archive. */
+/** A stand-in for the archiver and its store. It takes the orders of model/archive/archiver.ts, and plays the end of the archive. */
 import {
   ARCHIVER_PORT,
   type ArchiverStatus,
@@ -9,7 +9,7 @@ import {
   REPLAY_ID_PREFIX,
   type Recording,
   type Replay,
-} from "../../../model/archive.ts";
+} from "../../../model/archive/archiver.ts";
 import type { Network, Site } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 import { EMPTY, type Entry } from "./data.ts";

@@ -1,5 +1,5 @@
 /** The replica's side of a replication link (redis 7 replication.c). */
-import { ARCHIVER_PORT } from "../../../model/archive.ts";
+import { ARCHIVER_PORT } from "../../../model/archive/archiver.ts";
 import { End } from "../world/network.ts";
 import { EMPTY, type Entry } from "./data.ts";
 import { type Ack, type Alive, NO_HISTORY, type Psync, type ReplicationServer, type Stream, TIMEOUT_MS } from "./replication.ts";

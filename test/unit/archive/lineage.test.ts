@@ -4,7 +4,7 @@ import { listEntries } from "../../../archive/read/objects.ts";
 import { report } from "../../../archive/read/report.ts";
 import { type ArchiveWish, archiveSource } from "../../../archive/read/source.ts";
 import { storeOrigin } from "../../../archive/record/origin.ts";
-import { type Lineage, type Order, orderCommand, parseOrder } from "../../../model/archive.ts";
+import { type Lineage, type Order, orderCommand, parseOrder } from "../../../model/archive/archiver.ts";
 import { NEVER, Recorded, restored, START, StoreStandIn } from "./recorded.ts";
 
 const HOUR = 3_600_000;

@@ -10,8 +10,8 @@ import { groupStatus } from "../../../handlers/status/group-status.ts";
 import type { MasterRecord } from "../../../model/facts.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { GroupStatus } from "../../../model/status.ts";
-import type { Timeline } from "../../../model/timeline.ts";
+import type { GroupStatus } from "../../../model/status/status.ts";
+import type { Timeline } from "../../../model/status/timeline.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 
 const HEALTHY: Situation = {

@@ -5,7 +5,7 @@ import type { Facts, Finding } from "../../../cli/doctor/findings.ts";
 import type { NetworkPolicy } from "../../../cli/doctor/network.ts";
 import { setAnnotation, workloadIn } from "../../../model/advice/kubectl.ts";
 import { ANNOTATION, MARK } from "../../../model/names.ts";
-import { workloadOfPod } from "../../../model/workload-of.ts";
+import { workloadOfPod } from "../../../model/workloads/workload-of.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { apply, contextAt } from "../webhook/support.ts";

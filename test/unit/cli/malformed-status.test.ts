@@ -9,7 +9,7 @@ import { groupStatus } from "../../../handlers/status/group-status.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { LABEL } from "../../../model/names.ts";
-import { STATUS_VERSION } from "../../../model/status.ts";
+import { STATUS_VERSION } from "../../../model/status/status.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { healthy } from "./doctor-facts.ts";
 

@@ -7,7 +7,7 @@ import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment } from "../../../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../../../model/names.ts";
-import { STATUS_VERSION } from "../../../model/status.ts";
+import { STATUS_VERSION } from "../../../model/status/status.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { DEPLOYMENT, healthy } from "./doctor-facts.ts";
 

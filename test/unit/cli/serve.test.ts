@@ -6,7 +6,7 @@ import { serveCommand } from "../../../cli/serve/serve-command.ts";
 import { VERSION } from "../../../cli/version.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { MutatingWebhookConfiguration } from "../../../kube/types.ts";
-import { STATUS_VERSION } from "../../../model/status.ts";
+import { STATUS_VERSION } from "../../../model/status/status.ts";
 import { silentLog } from "../../../report/log.ts";
 import { createMetrics } from "../../../report/metrics.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";

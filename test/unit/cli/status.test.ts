@@ -11,8 +11,8 @@ import type { Pod, Service } from "../../../kube/types.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { type GroupStatus, STATUS_VERSION } from "../../../model/status.ts";
-import type { Timeline } from "../../../model/timeline.ts";
+import { type GroupStatus, STATUS_VERSION } from "../../../model/status/status.ts";
+import type { Timeline } from "../../../model/status/timeline.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 import { START } from "../../scenarios/words.ts";
 

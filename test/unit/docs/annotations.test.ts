@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { TABLE } from "../../../model/annotation-table.ts";
+import { TABLE } from "../../../model/settings/annotation-table.ts";
 import { ANNOTATIONS_PAGE, withAnnotationRows } from "../../../scripts/site/annotation-rows.ts";
 
 // Collapse runs of spaces, because the formatter pads the cells of tables.

@@ -7,7 +7,7 @@ import { sendUsers } from "../../../handlers/act/copy-users.ts";
 import { parseUsers, unknownKinds } from "../../../handlers/observe/acl-list.ts";
 import { runTimeChanges } from "../../../handlers/observe/command-counts.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
-import { type UserRules, userChanges } from "../../../model/acl-users.ts";
+import { type UserRules, userChanges } from "../../../model/users/acl-users.ts";
 
 const MASTER = [
   "role reader ~app:* resetchannels -@all +@read (~own:* resetchannels -@all +set)",

@@ -8,7 +8,7 @@ import { isOutsider } from "../../../handlers/owned/abandoned-services.ts";
 import { type AddressState, mayConnect } from "../../../handlers/redis/address-owner.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
 import { addressState } from "../../../handlers/watch/address-state.ts";
-import { outsiderOf } from "../../../handlers/watch/workloads.ts";
+import { outsiderOf } from "../../../handlers/watch/workload-refs.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { PodFact } from "../../../model/facts.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ArchiverReader } from "../../../handlers/observe/archiver-reader.ts";
-import { archiverInfo } from "../../../model/archive.ts";
+import { archiverInfo } from "../../../model/archive/archiver.ts";
 
 const PATIENT = { timeout: 20_000 };
 

@@ -6,7 +6,7 @@ import type { Kube } from "../../../kube/client.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NodeSelector } from "../../../kube/types.ts";
-import type { Taint } from "../../../model/nodes.ts";
+import type { Taint } from "../../../model/workloads/nodes.ts";
 
 interface Given {
   readonly metadata?: object;

@@ -1,12 +1,12 @@
 /** Tests how the differences between two servers are sorted, and what a blocked adoption says. */
 import { expect, test } from "vitest";
 import { runTimeChanges } from "../../../handlers/observe/command-counts.ts";
-import { beforeAdoption } from "../../../handlers/policies/carry-over.ts";
-import { compareServers, type ServerPair } from "../../../handlers/policies/compare-servers.ts";
+import { beforeAdoption } from "../../../handlers/policies/adoption/carry-over.ts";
+import { compareServers, type ServerPair } from "../../../handlers/policies/adoption/compare-servers.ts";
 import { serverStart } from "../../../handlers/watch/server-start.ts";
 import type { Container } from "../../../kube/types.ts";
-import { asCarriedRecord } from "../../../model/carried.ts";
-import type { ServerProfile, ServerStart } from "../../../model/comparison.ts";
+import { asCarriedRecord } from "../../../model/adoption/carried.ts";
+import type { ServerProfile, ServerStart } from "../../../model/adoption/comparison.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { ENV, INJECTED } from "../../../model/names.ts";
 import type { ComparedServer } from "../../../model/plan.ts";

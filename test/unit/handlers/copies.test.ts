@@ -1,15 +1,15 @@
 /** Tests the decisions about full copies over several rounds. The servers are descriptions, one round a second. */
 import { expect, test } from "vitest";
-import { connectionsOf } from "../../../handlers/act/copies.ts";
-import { copyLoadOf } from "../../../handlers/observe/copy-load.ts";
+import { connectionsOf } from "../../../handlers/act/full-syncs.ts";
+import { BACKLOG, BUFFER, beforeTuning, DELAY, DISKLESS } from "../../../handlers/model/sync-tuning.ts";
+import { asTuning, withChange } from "../../../handlers/model/tuning-record.ts";
+import { copyLoadOf } from "../../../handlers/observe/sync-load.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { serverMemory } from "../../../handlers/watch/server-memory.ts";
-import type { CopyLoad, Settings, Tuning } from "../../../model/copies.ts";
-import { BACKLOG, BUFFER, beforeTuning, DELAY, DISKLESS } from "../../../model/copy-tuning.ts";
 import type { RedisFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
-import { MIB } from "../../../model/pod-remarks.ts";
-import { asTuning, withChange } from "../../../model/tuning-record.ts";
+import type { CopyLoad, Settings, Tuning } from "../../../model/servers/full-syncs.ts";
+import { MIB } from "../../../model/status/pod-remarks.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 import { render } from "../../scenarios/render.ts";
 import { START } from "../../scenarios/words.ts";

@@ -16,7 +16,7 @@ import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../../kube/types.ts";
 import type { ServiceFact } from "../../../model/facts.ts";
-import { type GroupSettings, parseSettings } from "../../../model/settings.ts";
+import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 

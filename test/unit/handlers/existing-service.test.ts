@@ -6,7 +6,7 @@ import { servesThrough } from "../../../handlers/owned/other-pods.ts";
 import type { Pod, Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const { members, settings } = expand({ redis: { a: "master 1000" } });

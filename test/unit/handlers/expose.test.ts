@@ -11,7 +11,7 @@ import { serviceFact } from "../../../handlers/service/service-fact.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { ServiceFact } from "../../../model/facts.ts";
-import { type GroupSettings, parseSettings } from "../../../model/settings.ts";
+import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 
 const GROUP = { namespace: "shop", cluster: "cache" };

@@ -7,7 +7,7 @@ import { type TrafficFacts, trafficChanges } from "../../../handlers/owned/group
 import { handlersPeers, SELECTS_NO_POD } from "../../../handlers/owned/network-policy.ts";
 import type { NetworkPolicy } from "../../../kube/types.ts";
 import { ANNOTATION, HANDLERS_LABELS, LABEL, MANAGED_BY } from "../../../model/names.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const end = (labels: Record<string, string>, namespace = "shop"): End => ({

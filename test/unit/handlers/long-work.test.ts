@@ -2,12 +2,12 @@
 import { expect, test } from "vitest";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
-import { awaitsWork, runningWork } from "../../../handlers/policies/long-work.ts";
+import { awaitsWork, runningWork } from "../../../handlers/policies/diagnosis/long-work.ts";
 import { renewedConditions } from "../../../handlers/policies/workloads/progress-deadline.ts";
 import type { RedisFact } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { Work } from "../../../model/work.ts";
+import type { Work } from "../../../model/servers/work.ts";
 import { change, expand, type Situation } from "../../scenarios/expand.ts";
 import { START } from "../../scenarios/words.ts";
 

@@ -8,9 +8,9 @@ import { missingHostnameNotice } from "../../../handlers/owned/missing-hostname.
 import { nextGroupOf } from "../../../handlers/owned/next-group.ts";
 import { whyAliasEnds } from "../../../handlers/owned/old-aliases.ts";
 import type { Pod, Service, StatefulSet } from "../../../kube/types.ts";
+import { plainNamesOf } from "../../../model/adoption/pod-hostname.ts";
 import { ADOPTED, LABEL, LEADS_TO, MARK } from "../../../model/names.ts";
-import { plainNamesOf } from "../../../model/pod-hostname.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { injected, redisPod } from "../webhook/support.ts";
 

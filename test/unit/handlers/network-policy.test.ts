@@ -15,7 +15,7 @@ import {
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NetworkPolicy, Pod } from "../../../kube/types.ts";
-import { type GroupSettings, parseSettings } from "../../../model/settings.ts";
+import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";
 import { silentLog } from "../../../report/log.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";

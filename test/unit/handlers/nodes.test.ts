@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nodeFact } from "../../../handlers/watch/nodes.ts";
-import { nodeLossOf, OUT_OF_SERVICE } from "../../../model/nodes.ts";
+import { nodeLossOf, OUT_OF_SERVICE } from "../../../model/workloads/nodes.ts";
 
 test.each([
   ["True", [], undefined],

@@ -9,7 +9,7 @@ import { decide } from "../../../handlers/policies/decide.ts";
 import { groupOf } from "../../../handlers/watch/pod-spec.ts";
 import { findUninjected } from "../../../handlers/watch/uninjected.ts";
 import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
-import { outsiderOf } from "../../../handlers/watch/workloads.ts";
+import { outsiderOf } from "../../../handlers/watch/workload-refs.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import { type Selector, selects } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";

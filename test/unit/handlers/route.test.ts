@@ -4,12 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { masterRecordOf, route, writeRoute } from "../../../handlers/act/route-service.ts";
+import { selectorPatch } from "../../../handlers/model/master-selector.ts";
 import { HISTORY_LENGTH, serviceFact } from "../../../handlers/service/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { MasterRecord, PodFact } from "../../../model/facts.ts";
-import { selectorPatch } from "../../../model/master-selector.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { expand } from "../../scenarios/expand.ts";
 

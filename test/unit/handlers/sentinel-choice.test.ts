@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { choiceOf, type ReplicaSeen } from "../../../handlers/observe/sentinel-choice.ts";
-import { LAST_PRIORITY } from "../../../model/announcement.ts";
+import { LAST_PRIORITY } from "../../../model/servers/announcement.ts";
 
 const WANTED = { ip: "10.0.0.2", port: 6379 };
 const HEALTHY = { flags: ["slave"], priority: 100, silentMs: 10, infoAgeMs: 10 };

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { type LinkedLogin, use } from "../../../handlers/act/logins.ts";
 import { monitor } from "../../../handlers/act/sentinel-commands.ts";
+import { wantedSettings } from "../../../handlers/model/sentinel-settings.ts";
 import type { MemberFact } from "../../../model/facts.ts";
-import { wantedSettings } from "../../../model/sentinel-settings.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 /** Creates a fake connection to a sentinel. Each entry of `writes` lists the commands that were sent together. */

@@ -12,7 +12,7 @@ import type { Rival } from "../../../handlers/watch/rivals.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Service } from "../../../kube/types.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
 import { silentLog } from "../../../report/log.ts";
 import type { Reporter } from "../../../report/report.ts";
 import { expand } from "../../scenarios/expand.ts";

@@ -1,15 +1,21 @@
 /** Tests what a group is said to survive, and when the policy `spread` evicts a pod. */
 import { describe, expect, test } from "vitest";
 import { findMaster } from "../../../handlers/policies/find-master.ts";
+import { spread } from "../../../handlers/policies/placement/spread.ts";
 import type { Step } from "../../../handlers/policies/policy.ts";
-import { spread } from "../../../handlers/policies/spread.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
-import type { NodeFact } from "../../../model/nodes.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { asMoveRecord, type MoveCheck, type MoveRecord, type PlacementFacts, survivalText } from "../../../model/survival.ts";
 import { SPREAD } from "../../../model/timing.ts";
+import type { NodeFact } from "../../../model/workloads/nodes.ts";
+import {
+  asMoveRecord,
+  type MoveCheck,
+  type MoveRecord,
+  type PlacementFacts,
+  survivalText,
+} from "../../../model/workloads/survival.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 
 interface Given {

@@ -6,7 +6,7 @@ import type { RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import type { GroupStatus } from "../../../model/status.ts";
+import type { GroupStatus } from "../../../model/status/status.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 import { START } from "../../scenarios/words.ts";
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { strayWritesMessage } from "../../../handlers/group/writes-at-replicas.ts";
+import { countStrayWrites, NO_STRAY_WRITES, writtenReplica } from "../../../handlers/lookups/stray-writes.ts";
 import { findMaster } from "../../../handlers/policies/find-master.ts";
-import { strayWriters } from "../../../handlers/policies/stray-writers.ts";
-import type { Usage } from "../../../model/causes.ts";
+import { strayWriters } from "../../../handlers/policies/routing/stray-writers.ts";
 import { freshMemory } from "../../../model/memory.ts";
-import { countStrayWrites, NO_STRAY_WRITES, writtenReplica } from "../../../model/stray-writes.ts";
+import type { Usage } from "../../../model/status/causes.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 test.for<[string, number[], string | undefined]>([

@@ -11,7 +11,7 @@ import {
   TIMELINES_BYTES,
   type Timeline,
   unpackTimelines,
-} from "../../../model/timeline.ts";
+} from "../../../model/status/timeline.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { type FakeApi, kubeOf, startFakeApi } from "../kube/fake-api.ts";
 

@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { MAX_TEXT, plainText, recordIn, storedText } from "../../../handlers/secrets/user-record-text.ts";
-import { MAX_USERS } from "../../../model/acl-users.ts";
-import type { UserEntry, UserRecord } from "../../../model/user-record.ts";
+import { MAX_USERS } from "../../../model/users/acl-users.ts";
+import type { UserEntry, UserRecord } from "../../../model/users/user-record.ts";
 
 const KEY = randomBytes(32);
 const origin = { createdAt: 1000, bootedAt: 2000, revision: "1a", configuration: "12ab" };

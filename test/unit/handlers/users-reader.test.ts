@@ -4,8 +4,8 @@ import { parseUsers } from "../../../handlers/observe/acl-list.ts";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { UsersReader } from "../../../handlers/observe/users-reader.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
-import { MAX_USERS, type UsersFact } from "../../../model/acl-users.ts";
 import type { RedisUp } from "../../../model/facts.ts";
+import { MAX_USERS, type UsersFact } from "../../../model/users/acl-users.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

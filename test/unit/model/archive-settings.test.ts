@@ -1,7 +1,13 @@
 import { expect, test } from "vitest";
-import { ARCHIVER, envOfSettings, formatLocation, parseSource, settingsFromEnv } from "../../../model/archive-settings.ts";
 import { PREFIX } from "../../../model/names.ts";
-import { type ParsedSettings, parseSettings } from "../../../model/settings.ts";
+import {
+  ARCHIVER,
+  envOfSettings,
+  formatLocation,
+  parseSource,
+  settingsFromEnv,
+} from "../../../model/settings/archive-settings.ts";
+import { type ParsedSettings, parseSettings } from "../../../model/settings/settings.ts";
 
 const parse = (given: Record<string, string>): ParsedSettings =>
   parseSettings(Object.fromEntries(Object.entries({ cluster: "cache", ...given }).map(([key, text]) => [PREFIX + key, text])));

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { formatDuration, MAX_DURATION_MS, parseDuration } from "../../../model/duration.ts";
+import { formatDuration, MAX_DURATION_MS, parseDuration } from "../../../model/settings/duration.ts";
 
 test.each([
   ["0", 0],

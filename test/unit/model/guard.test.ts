@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { hasGuard, parseGuardReport } from "../../../model/guard.ts";
 import { ANNOTATION, GUARD_PORT } from "../../../model/names.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { hasGuard, parseGuardReport } from "../../../model/servers/guard.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
 
 test.each([
   [{}, true],

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { masterSelector, ownKeys, whyNotRouted } from "../../../handlers/model/master-selector.ts";
 import type { PodFact, ServiceFact } from "../../../model/facts.ts";
-import { masterSelector, ownKeys, whyNotRouted } from "../../../model/master-selector.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 
 const originalSelector = { app: "cache", component: "master", [POD_NAME_LABEL]: "cache-0" };
 const pod = { instance: "a", labels: { ...originalSelector, component: "replica" } } as unknown as PodFact;

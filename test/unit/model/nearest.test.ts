@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { editDistance, nearestName } from "../../../model/nearest.ts";
+import { editDistance, nearestName } from "../../../model/text/nearest.ts";
 
 test.each([
   ["", "", 0],

@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from "vitest";
-import { TABLE } from "../../../model/annotation-table.ts";
 import { ANNOTATION, LABEL, MARK, PREFIX, REQUEST } from "../../../model/names.ts";
-import * as nearest from "../../../model/nearest.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { TABLE } from "../../../model/settings/annotation-table.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
+import * as nearest from "../../../model/text/nearest.ts";
 
 const CLUSTER = { [ANNOTATION.cluster]: "cache" };
 

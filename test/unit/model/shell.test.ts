@@ -4,7 +4,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { shell } from "../../../model/shell.ts";
+import { shell } from "../../../model/text/shell.ts";
 
 test.each(["cache-0", "shop/cache", "registry:5000/redis:7.4@sha256:0a1b", "redis-ha.io/cluster=cache", "127.0.0.1", ""])(
   "a harmless value stays as it is: %j",

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { STOP_PARAMETER, withStopping } from "../../../handlers/model/stopping.ts";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import type { RedisUp } from "../../../model/facts.ts";
-import { STOP_PARAMETER, withStopping } from "../../../model/stopping.ts";
 import { TRANSFER } from "../../../model/timing.ts";
 
 const GRACE_MS = 600_000;

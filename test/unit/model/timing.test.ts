@@ -1,7 +1,11 @@
 /** Checks that the time limits of model/timing.ts agree with each other and with the limits in the boot scripts. */
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { DOWN_AFTER_DEFAULT_MS, DOWN_AFTER_FLOOR_MS, RECOVERY_WAIT_DEFAULT_MS } from "../../../model/annotation-table.ts";
+import {
+  DOWN_AFTER_DEFAULT_MS,
+  DOWN_AFTER_FLOOR_MS,
+  RECOVERY_WAIT_DEFAULT_MS,
+} from "../../../model/settings/annotation-table.ts";
 import {
   CERTIFICATES,
   CONNECTION,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { plural } from "../../../model/plural.ts";
+import { plural } from "../../../model/text/plural.ts";
 import { absolute, ago, bytes, clock, duration, grouped, stepTime } from "../../../page/model/format.ts";
 import { spaced } from "../../../page/model/words.ts";
 

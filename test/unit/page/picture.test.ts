@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { meaningOf } from "../../../model/step-meanings.ts";
+import { meaningOf } from "../../../model/status/step-meanings.ts";
 import { CARD, lagText, pictureOf } from "../../../page/model/picture.ts";
 import { chartOf } from "../../../page/model/timeline-steps.ts";
 import { detailOf } from "../../../page/server/summary.ts";

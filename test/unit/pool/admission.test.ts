@@ -1,7 +1,7 @@
 /** What the webhook does to a Deployment with one claim. */
 import { expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
-import { type Pool, type PoolRecord, poolOf } from "../../../model/pool.ts";
+import { type Pool, type PoolRecord, poolOf } from "../../../model/volumes/pool.ts";
 import { asObject, at, type JsonObject } from "../../../webhook/json.ts";
 import type { InjectResult } from "../../../webhook/pod/pod.ts";
 import { originalClaimOf } from "../../../webhook/pod/pool.ts";

@@ -7,7 +7,7 @@ import { volumeFact } from "../../../handlers/pool/volumes.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { PersistentVolume } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";
-import { OUT_OF_SERVICE } from "../../../model/nodes.ts";
+import { OUT_OF_SERVICE } from "../../../model/workloads/nodes.ts";
 import { claimOf, StandIn, type StoredPod } from "./stand-in.ts";
 
 const [ONE, TWO, THREE] = ["cache-1-redis-ha", "cache-2-redis-ha", "cache-3-redis-ha"] as const;

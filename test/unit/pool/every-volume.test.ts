@@ -6,9 +6,9 @@ import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../..
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
 import type { PersistentVolumeClaim, Pod } from "../../../kube/types.ts";
 import { ANNOTATION, POOL, PREFIX } from "../../../model/names.ts";
-import { claimsOf, isPlaceholder, type Pool, poolOf, siblingName } from "../../../model/pool.ts";
-import { siblingSpec } from "../../../model/sibling-spec.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { claimsOf, isPlaceholder, type Pool, poolOf, siblingName } from "../../../model/volumes/pool.ts";
+import { siblingSpec } from "../../../model/volumes/sibling-spec.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { claimToRead } from "../../../webhook/admit.ts";
 import { asObject, at, type JsonObject, stringMap } from "../../../webhook/json.ts";
 import type { InjectResult } from "../../../webhook/pod/pod.ts";

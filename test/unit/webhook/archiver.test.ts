@@ -5,7 +5,7 @@ import { uninject } from "../../../cli/inject/uninject.ts";
 import { podFact } from "../../../handlers/watch/pod-fact.ts";
 import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
-import { imageBeside } from "../../../model/archive-settings.ts";
+import { imageBeside } from "../../../model/settings/archive-settings.ts";
 import { injectConfig } from "../../../webhook/config.ts";
 import { asObject, at, type JsonObject, named, objects } from "../../../webhook/json.ts";
 import { ephemeralArchiver } from "../../../webhook/pod/archiver-container.ts";

@@ -1,7 +1,7 @@
 /** Which pods of a StatefulSet get the host name of the adopted pod. */
 import { expect, test } from "vitest";
 import { ADOPTED, LEADS_TO, MARK } from "../../../model/names.ts";
-import { POD_NAME_LABEL } from "../../../model/stateful-set.ts";
+import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { namesToRead } from "../../../webhook/pod/hostname.ts";
 import { contextAt, injected, redisPod } from "./support.ts";
 

@@ -1,7 +1,7 @@
 /** Tests that one change makes a group, and what the user's own manifest does to it afterwards. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { pendingReplicas } from "../../../model/growth.ts";
+import { pendingReplicas } from "../../../model/adoption/growth.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import { disownOverridden } from "../../../webhook/field-managers.ts";
 import { asObject, at, type JsonObject, named, stringMap } from "../../../webhook/json.ts";

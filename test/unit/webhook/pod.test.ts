@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { ANNOTATION, ENV, INJECTED, LABEL, MARK } from "../../../model/names.ts";
-import { parseSettings } from "../../../model/settings.ts";
+import { parseSettings } from "../../../model/settings/settings.ts";
 import { injectConfig } from "../../../webhook/config.ts";
 import { at, type JsonObject, named, stringMap } from "../../../webhook/json.ts";
 import { injectPod } from "../../../webhook/pod/pod.ts";

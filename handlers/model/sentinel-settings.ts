@@ -1,0 +1,28 @@
+import type { GroupFacts } from "../../model/facts.ts";
+import { redisMembers, sentinelMembers } from "../../model/members.ts";
+import type { SentinelSettings } from "../../model/plan.ts";
+
+/**
+ * The settings that the group's sentinels should have, from the annotations. By default the quorum is a majority of the
+ * sentinels, and parallel-syncs is the number of replicas.
+ */
+export function wantedSettings(facts: GroupFacts): SentinelSettings {
+  const replicas = redisMembers(facts).filter(({ pod }) => !pod.terminating && !pod.orphan).length - 1;
+  return {
+    quorum: facts.settings.quorum ?? Math.floor(identities(facts) / 2) + 1,
+    downAfterMs: facts.settings.downAfterMs,
+    failoverTimeoutMs: facts.settings.failoverTimeoutMs,
+    parallelSyncs: facts.settings.parallelSyncs ?? Math.max(1, replicas),
+  };
+}
+
+/**
+ * Returns the number of voting sentinels: the number of slots in use, or the number of pods if no pod has a slot yet.
+ * The slot of a terminating pod counts until the pod has ended. Otherwise the quorum could drop so low that a single
+ * sentinel could fail over a healthy master.
+ */
+function identities(facts: GroupFacts): number {
+  const members = sentinelMembers(facts);
+  const slots = new Set(members.flatMap(({ pod }) => pod.slot ?? []));
+  return Math.max(1, slots.size > 0 ? slots.size : members.filter(({ pod }) => !pod.terminating).length);
+}

@@ -1,0 +1,248 @@
+/** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
+
+import { adviceForRefusal } from "../../../model/advice/by-words.ts";
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
+import { lastAnswer, ownRedis } from "../../../model/members.ts";
+import type { Notice } from "../../../model/plan.ts";
+import { REASON, type Reason } from "../../../model/reasons.ts";
+import { dataState } from "../../../model/servers/data-state.ts";
+import {
+  type FailedCreate,
+  type Obstacle,
+  type PodProgress,
+  type RepeatedMessage,
+  withHelp,
+} from "../../../model/status/causes.ts";
+import { CAUSES } from "../../../model/timing.ts";
+import type { Context, Policy } from "../policy.ts";
+import { withValue } from "./limits.ts";
+import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf, stallsAt } from "./progress.ts";
+import { helpFor, wordsOf } from "./what-helps.ts";
+
+/** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
+const WAITS: ReadonlySet<Reason> = new Set([
+  REASON.Adopting,
+  REASON.WaitingForPods,
+  REASON.WaitingForReplica,
+  REASON.WaitingForSentinel,
+]);
+
+/** In an outage, these Warnings say what to do about servers that do not answer. */
+const OF_OUTAGE: ReadonlySet<Reason> = new Set([REASON.QuorumLost, REASON.WaitingForLastMaster]);
+
+interface Cause {
+  /** stays the same while the cause does, even if the words change */
+  readonly kind: string;
+  readonly words: string;
+  readonly help: string;
+}
+
+export const stalls: Policy = (context) => {
+  const { facts, found, memory, notices = [] } = context;
+  const progress = podProgressOf(facts, found.kind === "confirmed", memory);
+  const wait = facts.members.length === 0 ? undefined : notices.find(({ reason }) => WAITS.has(reason));
+  const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
+  const standing = facts.members.filter(({ pod }) => {
+    const own = progress.get(pod.uid);
+    return own !== undefined && facts.at >= stallsAt(own) + (pod.terminating ? pod.graceMs : 0);
+  });
+  const waitStallsAt = Math.max(...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt));
+  const refused = ofFailedCreate(facts);
+  const waited = wait !== undefined && facts.at >= waitStallsAt ? ofWait(context, wait) : undefined;
+  const now = standing.length > 0 ? ofPods(context, standing, progress) : (refused ?? waited);
+  const stall = now && keepMessage(memory.stall, now);
+  return {
+    actions: [],
+    notices: stall === undefined ? [] : [{ reason: REASON.Stalled, message: stall.message }],
+    ...(standing.length > 0 || refused !== undefined ? { state: "degraded" } : {}),
+    memory: { progress: progress.size === 0 ? undefined : progress, waitingSince, stall },
+  };
+};
+
+/** Keeps the message while its cause comes back again and again, as in a crash loop. */
+function keepMessage(before: RepeatedMessage | undefined, now: RepeatedMessage): RepeatedMessage {
+  if (before === undefined) return now;
+  if (before.subject === now.subject) return { ...before, seenAt: now.seenAt };
+  const isSamePod = before.subject.split(" ")[0] === now.subject.split(" ")[0];
+  return isSamePod && now.seenAt - before.seenAt < CAUSES.lingerMs ? before : now;
+}
+
+/** An adoption ends with the group's first master. A master that leaves gives its data to the plain Redis instead. */
+function moveOfData({ facts, found }: Context): string {
+  const isLeaving = facts.leaving !== undefined || (found.kind === "confirmed" && found.member.pod.terminating);
+  return isLeaving ? "the way back" : "the adoption";
+}
+
+const ofWait = (context: Context, { reason, message }: Notice): RepeatedMessage => ({
+  message: `${reason === REASON.Adopting ? moveOfData(context) : "the choice of a master"} has made no progress for a minute: ${message}`,
+  subject: `${reason} ${message}`,
+  seenAt: context.facts.at,
+});
+
+export const failedCreateMessage = ({ workload, message, help }: FailedCreate): string =>
+  withHelp(
+    `${workload} has made no progress for a minute, because its new pod is refused: FailedCreate: ${message}`,
+    help ?? adviceForRefusal(message, undefined).text,
+  );
+
+function ofFailedCreate({ failedCreate, members, wallTime, at }: GroupFacts): RepeatedMessage | undefined {
+  if (failedCreate === undefined) return undefined;
+  const { since, last, workload } = failedCreate;
+  // A controller doubles its pause after each try. If the next try is overdue, or a pod has come since, it is over.
+  const isOver = wallTime - last > last - since + CAUSES.stallMs || members.some(({ pod }) => pod.createdAt >= last);
+  if (isOver || wallTime - since < CAUSES.stallMs) return undefined;
+  return { message: failedCreateMessage(failedCreate), subject: workload, seenAt: at };
+}
+
+/** Whether another Warning of this round already says why the pod stands still. */
+function isExplained({ found, memory, notices = [] }: Context, { pod }: MemberFact): boolean {
+  if (notices.some(({ pods }) => pods?.includes(pod.name))) return true;
+  if (pod.obstacle === undefined) return found.kind !== "confirmed" && notices.some(({ reason }) => OF_OUTAGE.has(reason));
+  const isKillReported = pod.kill !== undefined && memory.kills?.has(pod.name) === true;
+  return hasRun(pod.obstacle) && isKillReported;
+}
+
+function ofPods(
+  context: Context,
+  standing: readonly MemberFact[],
+  progress: ReadonlyMap<string, PodProgress>,
+): RepeatedMessage | undefined {
+  const { facts, memory } = context;
+  const isReported = ({ pod }: MemberFact): boolean => memory.stall?.subject.startsWith(`${pod.uid} `) === true;
+  // Stay with the pod that was reported last. Otherwise prefer a pod that the kubelet cannot start, because that is often
+  // the reason why the others wait.
+  const member = standing.find(isReported) ?? standing.find(obstacleOf) ?? standing[0];
+  if (member === undefined || (!isReported(member) && isExplained(context, member))) return undefined;
+  const { pod } = member;
+  if (!isReported(member) && facts.podEvents?.get(pod.uid) === "unread") return undefined;
+  const { kind, words, help } = causeOf(facts, member, progress.get(pod.uid));
+  const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
+  const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
+  return {
+    message: withHelp(`${during}pod ${pod.name}${more} has made no progress for a minute: ${words}`, help),
+    subject: `${pod.uid} ${kind}`,
+    seenAt: facts.at,
+  };
+}
+
+/** With these reasons the pod's status names no cause. The kubelet writes the cause into an Event. */
+export const VAGUE: ReadonlySet<string> = new Set([
+  "ContainerCreating",
+  "PodInitializing",
+  "ContainersNotReady",
+  "CrashLoopBackOff",
+]);
+
+const hasRun = ({ reason }: Obstacle): boolean => reason === "ContainersNotReady" || reason === "CrashLoopBackOff";
+
+function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | undefined): Cause {
+  const { pod } = member;
+  const { namespace } = facts.group;
+  if (pod.terminating) {
+    const force = ADVICE.forceDeletePod(namespace, pod.name).text;
+    return {
+      kind: "terminating",
+      words: "it is still terminating after its grace period",
+      help: `check its node and its finalizers. If the node is gone for good: ${force}`,
+    };
+  }
+  const redis = ownRedis(member);
+  const obstacle = obstacleOf(member);
+  if (obstacle !== undefined) {
+    const event = VAGUE.has(obstacle.reason) ? facts.podEvents?.get(pod.uid) : undefined;
+    // Before any container is created, the Event concerns the whole pod.
+    const { container, reason } = obstacle;
+    const all =
+      typeof event === "object" ? { ...event, ...(hasRun(obstacle) && container !== undefined ? { container } : {}) } : obstacle;
+    const help = helpFor(all, pod, namespace);
+    // A server that has run may have the only data.
+    const mayBeKept = pod.ofStatefulSet === true && !pod.started;
+    return {
+      kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
+      words: wordsOf(all),
+      help: mayBeKept ? `${help}. ${ADVICE.replaceWaitingPod(namespace, pod.name).text}` : help,
+    };
+  }
+  const isSilent = redis === undefined || (pod.hasSentinel && member.sentinel?.state !== "up");
+  return isSilent ? silent(facts, member) : ofCopy(facts, member, redis, progress);
+}
+
+function silent({ group }: GroupFacts, member: MemberFact): Cause {
+  const { pod } = member;
+  if (pod.ip === undefined) {
+    const words = pod.node === undefined ? "no scheduler has taken it" : `the kubelet of node ${pod.node} has not started it`;
+    return { kind: "pending", words, help: ADVICE.checkScheduler(group.namespace, pod.name).text };
+  }
+  const isRedis = pod.hasRedis && ownRedis(member) === undefined;
+  const server = isRedis ? `its Redis on port ${pod.port}` : "its sentinel";
+  const state = (isRedis ? member.redis : member.sentinel)?.state;
+  if (state === "refused")
+    return {
+      kind: state,
+      words: `${server} refuses connections`,
+      help: ADVICE.checkPort(group.namespace, pod.name).text,
+    };
+  if (state === "denied")
+    return {
+      kind: state,
+      words: `${server} refuses the password or the certificate`,
+      help: ADVICE.restartForSecrets().text,
+    };
+  const { clients = 0, maxclients = 0 } = (isRedis ? lastAnswer(member)?.usage : undefined) ?? {};
+  const full = maxclients > 0 && clients >= maxclients ? `raise maxclients (${maxclients}), or ` : "";
+  return {
+    kind: "silent",
+    words: `${server} does not answer redis-ha`,
+    help: `${full}check its node, a command or script that blocks it, and NetworkPolicies (redis-ha doctor)`,
+  };
+}
+
+function ofCopy(facts: GroupFacts, { pod }: MemberFact, redis: RedisUp, progress: PodProgress | undefined): Cause {
+  const log = ADVICE.readServerLog(facts.group.namespace, pod.name).text;
+  if (dataState(redis) === "in-memory")
+    return {
+      kind: "rewrite",
+      words: "it has the data, but does not finish its append-only file",
+      help: `give it free disk space and the memory for a fork, or ${log}`,
+    };
+  const source = copySourceOf(facts, redis);
+  if (source === undefined)
+    return redis.loading
+      ? { kind: "loading", words: "it loads its data", help: ADVICE.checkDiskAndCpu().text }
+      : { kind: "detached", words: "it does not replicate from the master", help: log };
+  const copy = (kind: string, words: string, help: string): Cause => ({
+    kind,
+    words: `its copy from ${source.pod} ${words}`,
+    help,
+  });
+  if (redis.linkUp) return copy("behind", "does not catch up", ADVICE.letReplicaCatchUp().text);
+  const copies = progress === undefined ? 0 : copiesBegun(progress, source);
+  const known = whyCopyFails(source, copies);
+  if (known !== undefined) return copy(known.kind, known.words, known.help);
+  if (redis.syncing) return copy("frozen", "has stopped (master_sync_in_progress:1)", ADVICE.checkNetworkAndDisks().text);
+  return copy("down", "does not begin (master_link_status:down)", `let the pods reach each other (NetworkPolicies), or ${log}`);
+}
+
+/** Says which limit keeps a copy from ending, as far as the source shows it. */
+export function whyCopyFails({ pod, redis }: CopySource, copies: number): Cause | undefined {
+  const { saveFailed = false, clients = 0, maxclients = 0 } = redis.usage ?? {};
+  if (maxclients > 0 && clients >= maxclients)
+    return {
+      kind: "maxclients",
+      words: 'gets "ERR max number of clients reached"',
+      help: `raise maxclients (${maxclients}) on ${pod}`,
+    };
+  if (saveFailed)
+    return {
+      kind: "snapshot",
+      words: "fails, because that pod cannot make a snapshot (rdb_last_bgsave_status:err)",
+      help: ADVICE.allowSnapshot(pod).text,
+    };
+  if (copies < 2) return undefined;
+  return {
+    kind: "repeats",
+    words: `begins again and again. Usually the writes during the copy exceed ${withValue("client-output-buffer-limit", redis)}, or the replica's disk is full. The servers' logs say which`,
+    help: ADVICE.raiseReplicaBuffer(pod).text,
+  };
+}

@@ -1,0 +1,35 @@
+/** Finds the change that helps, from the words of the scheduler, the kubelet or a server. Pure. */
+
+import { adviceForWords } from "../../../model/advice/by-words.ts";
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import type { PodFact } from "../../../model/facts.ts";
+import { INJECTED } from "../../../model/names.ts";
+import type { Obstacle } from "../../../model/status/causes.ts";
+import { MIB } from "../../../model/status/pod-remarks.ts";
+
+/** Half of the limit is left for buffers, and for the pages that a snapshot copies. */
+export function moreMemory({ memoryLimit }: PodFact): string {
+  if (memoryLimit === undefined) return ADVICE.requestMemoryAndLimitData().text;
+  const half = Math.max(1, Math.floor(memoryLimit / 2 / MIB));
+  return ADVICE.raiseMemoryOrLimitData(memoryLimit, half).text;
+}
+
+export const knownHelp = (words: string): string | undefined => adviceForWords(words)?.text;
+
+export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, namespace: string): string {
+  const words = `${reason}: ${message}`;
+  if (words.includes("OOMKilled")) {
+    if (container === INJECTED.sentinelContainer || container === INJECTED.bootContainer)
+      return ADVICE.raiseInjectedMemory().text;
+    return container === pod.kill?.container ? moreMemory(pod) : ADVICE.raiseContainerMemory().text;
+  }
+  const found = knownHelp(words);
+  if (found !== undefined) return found;
+  if (reason === "ContainersNotReady") return ADVICE.inspectProbes(namespace, pod.name).text;
+  if (reason === "CrashLoopBackOff" && container !== undefined) return ADVICE.readLastLog(namespace, pod.name, container).text;
+  return ADVICE.readPodEvents(namespace, pod.name).text;
+}
+
+/** Such as `container redis: ImagePullBackOff: Back-off pulling image "redis:77"`. */
+export const wordsOf = ({ container, reason, message }: Obstacle): string =>
+  [container === undefined ? "" : `container ${container}`, reason, message].filter((part) => part !== "").join(": ");

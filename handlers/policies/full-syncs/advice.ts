@@ -1,0 +1,49 @@
+/** Says what gives a full sync its room. Pure. */
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { serverOf } from "../../../model/advice/servers.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
+import type { ServerMemory } from "../../../model/servers/full-syncs.ts";
+import { MIB } from "../../../model/status/pod-remarks.ts";
+import { lowestLimitOf } from "../../model/sync-tuning.ts";
+import { LEAST_STEP, largestBuffer } from "./buffers.ts";
+import { hasGaps, type Source } from "./source.ts";
+
+export type NamedPod = ServerMemory & { readonly name: string };
+
+const STOP_WRITERS = "stop the writers until the full sync has ended";
+
+/** The command that raises a pod's limit in place. A change of the workload would need the very sync that has no room. */
+export const resizeCommand = (namespace: string, { name, resize }: NamedPod, bytes: number): string | undefined =>
+  resize && ADVICE.resizePod(namespace, name, resize, bytes).text;
+
+/** Whether a lower maxmemory costs the server only keys that it may evict, and no write. */
+const evicts = ({ usage: { maxmemory, policy, expiringKeys }, redis }: Source): boolean =>
+  maxmemory > 0 && (policy.startsWith("allkeys-") || (policy.startsWith("volatile-") && expiringKeys >= 0.9 * redis.keys));
+
+/** @param successor the pod that will be the master after this sync, and will need the same room for the next ones */
+export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedPod): string {
+  const { server, pod, usage } = source;
+  // Room for the data twice, and for the writes during the sync.
+  const bytes = Math.ceil(Math.max(2.5 * usage.bytes, 1.5 * (pod.memoryLimit ?? 0)) / (64 * MIB)) * 64 * MIB;
+  const inManifest = `When all pods have the data, set resources.limits.memory to ${bytes / MIB}Mi in your manifest`;
+  if (evicts(source) && pod.memoryLimit !== undefined) {
+    const advised = serverOf(facts, server.name);
+    if (hasGaps(source)) return ADVICE.defragment(advised).text;
+    return `evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(advised, Math.min(0.4 * pod.memoryLimit, 0.75 * usage.dataBytes)).text}`;
+  }
+  const { namespace } = facts.group;
+  const own = resizeCommand(namespace, { ...pod, name: server.name }, bytes);
+  if (own === undefined) return `${STOP_WRITERS}. ${inManifest}`;
+  const next = successor !== undefined && (successor.memoryLimit ?? bytes) < bytes && resizeCommand(namespace, successor, bytes);
+  return (
+    `raise the limit without a restart (Kubernetes 1.33 or newer), or ${STOP_WRITERS}. ${inManifest}. ` +
+    `To raise it now, run: ${next ? `${next} && ${own}` : own}`
+  );
+}
+
+/** Returns undefined if the memory allows no larger limit. */
+export function toRaiseBuffer(facts: GroupFacts, source: Source): string | undefined {
+  const present = lowestLimitOf(source.redis.settings);
+  const bytes = Math.max(largestBuffer(source), source.pod.memoryLimit === undefined ? 2 * present : 0);
+  return bytes < present * LEAST_STEP ? undefined : ADVICE.setReplicaBuffer(serverOf(facts, source.server.name), bytes).text;
+}

@@ -1,0 +1,51 @@
+/** Reports when the EndpointSlices of the master Service do not match its selector. */
+
+import type { Memory } from "../../../model/memory.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { listed } from "../../../model/text/short.ts";
+import { ROUTING } from "../../../model/timing.ts";
+import { whyNotRouted } from "../../model/master-selector.ts";
+import type { Context, Policy, Step } from "../policy.ts";
+
+type Lag = NonNullable<Memory["endpointsLate"]>;
+
+/** Since when the master Service has selected the master, while its EndpointSlices do not list it. Undefined: no lag. */
+function lagOf({ facts, found, memory }: Context): Lag | undefined {
+  const service = facts.masterService;
+  if (found.kind !== "confirmed" || service === undefined || found.member.pod.orphan) return undefined;
+  // An ExternalName Service has no endpoints to check. Its wrong type is reported elsewhere, by the notice
+  // `ServiceUnusable` or `ServiceRepaired`.
+  if (service.type === "ExternalName") return undefined;
+  const { uid } = found.member.pod;
+  if (whyNotRouted(service, facts.group, found.member.pod) !== undefined || facts.endpoints.includes(uid)) return undefined;
+  return memory.endpointsLate?.uid === uid ? memory.endpointsLate : { uid, since: facts.at };
+}
+
+/** Whether the selector has just changed, and the EndpointSlices are expected to follow at any moment. */
+export function awaitsEndpoints(context: Context): boolean {
+  const lag = lagOf(context);
+  return lag !== undefined && context.facts.at - lag.since < ROUTING.waitMs;
+}
+
+/**
+ * This policy repairs nothing, because kube-controller-manager owns the EndpointSlices. While they are stale, new
+ * connections do not reach the master, and redis-ha leaves the former master's clients connected.
+ */
+export const endpoints: Policy = (context): Step => {
+  const { facts, found } = context;
+  const service = facts.masterService;
+  const late = lagOf(context);
+  if (late === undefined || found.kind !== "confirmed" || service === undefined || awaitsEndpoints(context))
+    return { actions: [], memory: { endpointsLate: late } };
+  const { name } = found.member.pod;
+  const others = facts.members.filter(({ pod }) => facts.endpoints.includes(pod.uid)).map(({ pod }) => pod.name);
+  const message =
+    `Service ${service.name} has selected master ${name} since ${new Date(late.since).toISOString()}, but its EndpointSlices lead to ${listed(others) || "no pod of the group"}. ` +
+    "New connections do not reach the master. Check that kube-controller-manager runs, which updates EndpointSlices";
+  return {
+    actions: [],
+    notices: [{ reason: REASON.EndpointsLate, message }],
+    state: "degraded",
+    memory: { endpointsLate: late },
+  };
+};

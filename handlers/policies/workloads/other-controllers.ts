@@ -1,0 +1,56 @@
+/** Reports what other programs do to the group: they scale it down, or replicate from it. Undoes nothing. */
+
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../../model/advice/kubectl.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
+import { ANNOTATION } from "../../../model/names.ts";
+import type { Notice } from "../../../model/plan.ts";
+import { REASON } from "../../../model/reasons.ts";
+import { withHelp } from "../../../model/status/causes.ts";
+import { listed } from "../../../model/text/short.ts";
+import type { UnstartedVolume } from "../../../model/workloads/other-controllers.ts";
+import type { WorkloadScale } from "../../../model/workloads/workloads.ts";
+import { toChoose } from "../failover/promote-on-request.ts";
+import { NOTHING, type Policy } from "../policy.ts";
+
+export const otherControllers: Policy = ({ facts }) => {
+  const notices = [scaledDown(facts), foreignReplica(facts)].flatMap((notice) => notice ?? []);
+  return notices.length === 0 ? NOTHING : { actions: [], notices };
+};
+
+function scaledDown(facts: GroupFacts): Notice | undefined {
+  const workload = facts.scale?.workloads.find(({ replicas, annotated = 0 }) => replicas < annotated);
+  if (workload?.annotated === undefined) return undefined;
+  const message = withHelp(
+    `${whoScaled(workload)}, below ${ANNOTATION.replicas}=${workload.annotated}. redis-ha does not undo that`,
+    `unless you want fewer pods, raise the minimum of the autoscaler or script, and run: ${toScale(facts, workload, workload.annotated)}`,
+  );
+  return { reason: REASON.ScaledDown, message };
+}
+
+/** Says why a recovery has halted, and gives the two ways out. */
+export function unstartedMessage(facts: GroupFacts, { claim, workload, neededReplicas }: UnstartedVolume): string {
+  const replicas = Math.max(neededReplicas, workload.annotated ?? 0);
+  return (
+    `the newest data is on the claim ${claim}, and no pod will start on it: ${whoScaled(workload)}. ` +
+    `To start that pod: ${toScale(facts, workload, replicas)} ; or to give up its data: ${toChoose(facts)}`
+  );
+}
+
+function whoScaled({ kind, name, replicas, scaledBy = "kubectl scale" }: WorkloadScale): string {
+  const who = scaledBy === "kube-controller-manager" ? `a HorizontalPodAutoscaler (${scaledBy})` : scaledBy;
+  return `${who} has scaled ${kind} ${name} to ${replicas}`;
+}
+
+const toScale = ({ group }: GroupFacts, workload: WorkloadScale, replicas: number): string =>
+  ADVICE.scale(workloadNamed(group.namespace, workload), replicas).text;
+
+function foreignReplica({ foreignReplicas = [], masterService, settings }: GroupFacts): Notice | undefined {
+  if (foreignReplicas.length === 0 || masterService === undefined) return undefined;
+  const each = [...new Set(foreignReplicas.map(({ who, source }) => `${who} replicates from pod ${source}`))].sort();
+  const message =
+    `${listed(each)}, but is not in the group. In a failover redis-ha neither promotes it nor gives it the new master, so its data can become stale. ` +
+    "Sentinel may promote it, and the master Service cannot lead there. " +
+    `Neither happens if it runs with: --replicaof ${masterService.name} ${settings.port} --replica-priority 0`;
+  return { reason: REASON.ForeignReplica, message };
+}

@@ -1,0 +1,548 @@
+/**
+ * Defines each annotation that a user can write on a workload or its pods. The webhook, the handlers, the command
+ * `redis-ha explain` and the documentation all use this table, so they allow the same values.
+ */
+
+import { ANNOTATION, PLACEHOLDER, REDIS_PORT, USERS_FILE } from "../names.ts";
+import {
+  containerName,
+  dnsLabel,
+  duration,
+  oneOf,
+  parseAuth,
+  parseResources,
+  secretNamed,
+  secretOf,
+  sentinelMasterName,
+  storageClassName,
+  storageSize,
+  volumeName,
+  volumeNames,
+  wholeNumber,
+  wholeSeconds,
+} from "./annotation-values.ts";
+import {
+  parseRetention,
+  parseSource,
+  parseStore,
+  parseTime,
+  RETENTION,
+  readSourceLocation,
+  readStore,
+} from "./archive-settings.ts";
+import { formatDuration } from "./duration.ts";
+
+export type Role = "auto" | "master" | "replica" | "sentinel";
+
+export interface AnnotationRow<T> {
+  /** the full annotation key */
+  readonly key: string;
+  /** the field of `GroupSettings` (settings.ts) that gets the value */
+  readonly setting: string;
+  /** "group": the handlers warn if the pods of a group have different values. "pod": each pod may have its own value */
+  readonly scope: "group" | "pod";
+  /**
+   * Where the handlers read the value of a running pod. A user can change a running pod's annotations, but not its spec.
+   * - "annotation": from the annotation.
+   * - "annotation-or-env": the same, but from the variable of the same name in `ENV` while the pod's annotations are invalid.
+   * - "spec": only from what the webhook wrote into the spec. Use this if the value affects security or the safety of data,
+   *   as the name of a Secret does. handlers/watch/pod-spec.ts then needs a reader for it.
+   */
+  readonly readFrom: "annotation" | "annotation-or-env" | "spec";
+  /** parses the annotation's value; returns undefined if the value is not allowed */
+  readonly parse: (text: string) => T | undefined;
+  /** the allowed values, worded to complete the error message "... is not allowed; use ..." */
+  readonly allowed: string;
+  /** for values that may contain a password: says what is wrong without quoting the value */
+  readonly problem?: (text: string) => string | undefined;
+  /** the default, if it is a fixed value (`defaultsTo`); absent: there is none, or it depends on other settings */
+  readonly defaultValue?: T;
+  /** describes the default for people; the text is not always a valid value */
+  readonly defaultText: string;
+  readonly description: string;
+}
+
+/**
+ * The smallest allowed down-after. Sentinel may need 1 s to connect to a new master. Below this limit, Sentinel
+ * would report the new master as down before it has connected, and failovers would repeat for ever.
+ */
+export const DOWN_AFTER_FLOOR_MS = 2_000;
+export const DOWN_AFTER_DEFAULT_MS = 5_000;
+const FAILOVER_TIMEOUT_DEFAULT_MS = 10_000;
+export const FAILOVER_TIMEOUT_FLOOR_MS = 1_000;
+/**
+ * With asynchronous durability, the default of `min-replicas-max-lag` stays between these two values (`maxLagDefaultS`
+ * in settings.ts).
+ */
+export const MAX_LAG_FLOOR_S = 2;
+export const MAX_LAG_CEILING_S = 10;
+/**
+ * The default of `min-replicas-max-lag` with `durability: replicated`. Redis cannot check a shorter lag, because
+ * replicas report once a second (docs/design/partitions.md).
+ */
+export const MAX_LAG_REPLICATED_S = 1;
+export const MIN_REPLICAS_REPLICATED = 1;
+export const RECOVERY_WAIT_DEFAULT_MS = 120_000;
+export const CLUSTER_NAME_LENGTH = 40;
+
+const DAY_MS = 24 * 3_600_000;
+const DURATION = "such as 2500ms, 5s or 2m, or bare milliseconds";
+
+/** The two columns of a fixed default. */
+const defaultsTo = <const T>(defaultValue: T, defaultText = String(defaultValue)) => ({ defaultValue, defaultText });
+
+const problemOf = (read: object): string | undefined => ("problem" in read ? String(read.problem) : undefined);
+
+export const TABLE = {
+  cluster: {
+    key: ANNOTATION.cluster,
+    setting: "cluster",
+    scope: "pod",
+    readFrom: "annotation-or-env",
+    // Services are named after the group. In some supported versions of Kubernetes the name of a Service must start
+    // with a letter (DNS-1035).
+    parse: (text: string) => dnsLabel(text, CLUSTER_NAME_LENGTH),
+    allowed: `a DNS label: lower-case letters, digits and '-', starting with a letter, at most ${CLUSTER_NAME_LENGTH} characters`,
+    defaultText: "required",
+    description: "The group's name: pods of one namespace with the same value make one group. This annotation alone is enough.",
+  },
+  role: {
+    key: ANNOTATION.role,
+    setting: "role",
+    scope: "pod",
+    readFrom: "annotation-or-env",
+    parse: oneOf("auto", "master", "replica", "sentinel"),
+    allowed: "auto, master, replica or sentinel",
+    ...defaultsTo("auto"),
+    description:
+      "master: the preferred first master; replica: never preferred; sentinel: this pod is a sentinel and no Redis server.",
+  },
+  sentinel: {
+    key: ANNOTATION.sentinel,
+    setting: "sentinel",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: oneOf("sidecar", "none"),
+    allowed: "sidecar or none",
+    defaultText: "sidecar for role auto, none for role master and replica",
+    description: "Whether each redis pod runs a sentinel beside it, or the group has sentinels of its own (role sentinel).",
+  },
+  replicas: {
+    key: ANNOTATION.replicas,
+    setting: "replicas",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: wholeNumber(2, 100),
+    allowed: "a whole number from 2 to 100",
+    defaultText: "the number of the Deployment or StatefulSet",
+    description:
+      "The workload gets this number of pods instead of 1, also when its manifest or chart is applied once again. 0 and larger numbers stay.",
+  },
+  quorum: {
+    key: ANNOTATION.quorum,
+    setting: "quorum",
+    scope: "group",
+    readFrom: "annotation",
+    parse: wholeNumber(1, 1_000),
+    allowed: "a whole number from 1 to 1000",
+    defaultText: "more than half of the sentinels",
+    description:
+      "How many sentinels must find a silent master down before a failover starts. redis-ha replaces a master whose process has certainly ended without waiting for them.",
+  },
+  downAfter: {
+    key: ANNOTATION.downAfter,
+    setting: "downAfterMs",
+    scope: "group",
+    readFrom: "annotation",
+    parse: duration(DOWN_AFTER_FLOOR_MS),
+    allowed: `a duration of at least 2s, ${DURATION} (below 2s stock Sentinel takes a new, healthy master for down and fails over again and again)`,
+    ...defaultsTo(DOWN_AFTER_DEFAULT_MS, formatDuration(DOWN_AFTER_DEFAULT_MS)),
+    description:
+      "How long a master may be silent before Sentinel reports it as down. A master whose process has certainly ended is replaced at once.",
+  },
+  guard: {
+    key: ANNOTATION.guard,
+    setting: "guard",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("enabled", "disabled"),
+    allowed: "enabled or disabled",
+    defaultText: "enabled; disabled if down-after is not the default",
+    description:
+      "With the guard, a lost or stopped master is replaced after about 1s, and a busy master only after 30s. The guard needs a sentinel in the same pod.",
+  },
+  failoverTimeout: {
+    key: ANNOTATION.failoverTimeout,
+    setting: "failoverTimeoutMs",
+    scope: "group",
+    readFrom: "annotation",
+    parse: duration(FAILOVER_TIMEOUT_FLOOR_MS),
+    allowed: `a duration of at least 1s, ${DURATION}`,
+    ...defaultsTo(FAILOVER_TIMEOUT_DEFAULT_MS, formatDuration(FAILOVER_TIMEOUT_DEFAULT_MS)),
+    description: "Sentinel's failover-timeout; a failed failover is tried again after twice this time.",
+  },
+  parallelSyncs: {
+    key: ANNOTATION.parallelSyncs,
+    setting: "parallelSyncs",
+    scope: "group",
+    readFrom: "annotation",
+    parse: wholeNumber(1, 1_000),
+    allowed: "a whole number from 1 to 1000",
+    defaultText: "all replicas at once",
+    description: "How many replicas may load the new master's data at the same time after a failover.",
+  },
+  durability: {
+    key: ANNOTATION.durability,
+    setting: "minReplicasIsMinimum",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("asynchronous", "replicated"),
+    allowed: "asynchronous or replicated",
+    ...defaultsTo("asynchronous"),
+    description:
+      "replicated: the master accepts writes only while enough replicas have reported within the last second: at least one, and in larger groups as many as min-replicas-to-write (docs/durability.md).",
+  },
+  minReplicasToWrite: {
+    key: ANNOTATION.minReplicasToWrite,
+    setting: "minReplicasToWrite",
+    scope: "group",
+    readFrom: "annotation",
+    parse: wholeNumber(0, 1_000),
+    allowed: "a whole number from 0 to 1000",
+    defaultText:
+      "by the number of redis pods: 0 for 1 or 2, 1 for 3 or 4, 2 for 5 or 6, and so on; at least 1 when durability is replicated",
+    description:
+      "How many replicas must be attached for the master to take writes. With the default a master that is cut off with a minority of the pods stops taking writes.",
+  },
+  minReplicasMaxLag: {
+    key: ANNOTATION.minReplicasMaxLag,
+    setting: "minReplicasMaxLagS",
+    scope: "group",
+    readFrom: "annotation",
+    parse: wholeSeconds,
+    // A bare number means seconds here, unlike in the other rows: redis.conf has the same setting in seconds.
+    allowed: "whole seconds, such as 10s, or a bare number of seconds as in redis.conf; at least 1s",
+    defaultText: `down-after less 2s, from ${MAX_LAG_FLOOR_S}s to ${MAX_LAG_CEILING_S}s; ${MAX_LAG_REPLICATED_S}s when durability is replicated`,
+    description:
+      "A replica that was silent for longer does not count for min-replicas-to-write. By default a master that was cut off stops taking writes before another master can be promoted.",
+  },
+  container: {
+    key: ANNOTATION.container,
+    setting: "container",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: containerName,
+    allowed: "the name of a container of the pod",
+    defaultText: "the only container, or the one whose name, command, port or image shows redis or valkey",
+    description: "Which container runs Redis (or Sentinel, for role sentinel).",
+  },
+  port: {
+    key: ANNOTATION.port,
+    setting: "port",
+    scope: "group",
+    readFrom: "annotation-or-env",
+    // Refuse PLACEHOLDER.port. A Redis without a master uses that port on localhost as its dummy master. A Redis that
+    // listened there would replicate from itself.
+    parse: (text: string) => (text === String(PLACEHOLDER.port) ? undefined : wholeNumber(1, 65_535)(text)),
+    allowed: `a port number from 1 to 65535, other than ${PLACEHOLDER.port}`,
+    ...defaultsTo(REDIS_PORT),
+    description: "The port on which Redis listens.",
+  },
+  auth: {
+    key: ANNOTATION.auth,
+    setting: "auth",
+    scope: "group",
+    readFrom: "spec",
+    parse: parseAuth,
+    allowed: "generated, none, container, or secret:NAME/KEY (a Secret of the same namespace)",
+    ...defaultsTo({ kind: "generated" }, "generated: a random password in the Secret CLUSTER-redis-ha"),
+    description: "The password of clients, replicas and sentinels. container: the one that the container itself sets, if any.",
+  },
+  users: {
+    key: ANNOTATION.users,
+    setting: "users",
+    scope: "group",
+    readFrom: "spec",
+    parse: oneOf("shared", "separate"),
+    allowed: "shared or separate",
+    ...defaultsTo("shared"),
+    description:
+      "separate: redis-ha, sentinels and replicas have their own users. Applications keep their password but cannot change replication, users or modules, or stop a server (docs/password.md).",
+  },
+  usersFrom: {
+    key: ANNOTATION.usersFrom,
+    setting: "usersFromSecret",
+    scope: "group",
+    readFrom: "spec",
+    parse: secretOf,
+    allowed: `secret:NAME (a Secret of the same namespace with the key ${USERS_FILE}, in the format of a Redis ACL file)`,
+    defaultText: "no more users",
+    description:
+      "More users for applications, each with a password and ACL rules. Changes of the Secret apply while the group runs (docs/password.md).",
+  },
+  masterService: {
+    key: ANNOTATION.masterService,
+    setting: "masterService",
+    scope: "group",
+    readFrom: "annotation",
+    parse: (text: string) => dnsLabel(text, 63),
+    allowed: "the name of a Service of the same namespace",
+    defaultText: "CLUSTER-master",
+    description:
+      "An existing Service that becomes the master Service, so that clients keep its name. redis-ha restores its selector when the group ends.",
+  },
+  masterName: {
+    key: ANNOTATION.masterName,
+    setting: "masterName",
+    scope: "group",
+    readFrom: "spec",
+    parse: sentinelMasterName,
+    allowed: "1 to 63 letters, digits, - or _",
+    defaultText: "NAMESPACE.CLUSTER",
+    description:
+      "The name of the group in Sentinel, for clients that connect through Sentinel with a fixed name such as mymaster (docs/clients). It cannot change while the group runs.",
+  },
+  promotion: {
+    key: ANNOTATION.promotion,
+    setting: "promotion",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("direct", "sentinel"),
+    allowed: "direct or sentinel",
+    ...defaultsTo("direct"),
+    description:
+      "direct: promote with the sentinels' votes, also if they refuse our hello; sentinel: let Sentinel choose and promote.",
+  },
+  recovery: {
+    key: ANNOTATION.recovery,
+    setting: "recovery",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("auto", "manual"),
+    allowed: "auto or manual",
+    ...defaultsTo("auto"),
+    description: "After all pods were down: choose a master by its data, or halt until a person decides.",
+  },
+  recoveryWait: {
+    key: ANNOTATION.recoveryWait,
+    setting: "recoveryWaitMs",
+    scope: "group",
+    readFrom: "annotation",
+    parse: duration(0),
+    allowed: `a duration, ${DURATION}`,
+    ...defaultsTo(RECOVERY_WAIT_DEFAULT_MS, formatDuration(RECOVERY_WAIT_DEFAULT_MS)),
+    description: "How long a recovery waits for pods that are still missing before it chooses among those that are there.",
+  },
+  priority: {
+    key: ANNOTATION.priority,
+    setting: "priority",
+    scope: "pod",
+    readFrom: "annotation-or-env",
+    parse: wholeNumber(0, 2_147_483_647),
+    allowed: "a whole number from 0 to 2147483647",
+    defaultText: "the user's replica-priority (100)",
+    description:
+      "replica-priority: Sentinel prefers the lowest; redis-ha compares it only between equally good replicas. 0: never chosen in a failover or hand-over. The first start and a recovery after an outage ignore it.",
+  },
+  networkPolicy: {
+    key: ANNOTATION.networkPolicy,
+    setting: "networkPolicy",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("auto", "none", "namespace", "labelled"),
+    allowed: "auto, none, namespace or labelled",
+    ...defaultsTo("auto"),
+    description:
+      "auto allows the traffic of the group and of redis-ha where your NetworkPolicies isolate the pods. namespace and labelled also admit clients: the namespace's pods that are in no group, or those with redis-ha.io/client: CLUSTER.",
+  },
+  disruptionBudget: {
+    key: ANNOTATION.disruptionBudget,
+    setting: "disruptionBudget",
+    scope: "group",
+    readFrom: "annotation",
+    parse: (text: string) => (text === "none" ? text : wholeNumber(1, 1_000)(text)),
+    allowed: "a whole number from 1 to 1000, or none (0 would hold up every drain for ever)",
+    ...defaultsTo(1),
+    description:
+      "How many redis pods of the group may be evicted at a time (a PodDisruptionBudget). redis-ha creates none if one of your budgets selects these pods (docs/production.md).",
+  },
+  spread: {
+    key: ANNOTATION.spread,
+    setting: "spread",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("prefer", "require", "none"),
+    allowed: "prefer, require or none",
+    ...defaultsTo("prefer"),
+    description:
+      "Spreads the group's pods over nodes, then zones. prefer: if possible; require: a pod waits for a node that keeps the spread even; none: also evicts no crowded pod. A pod's own spread constraints or podAntiAffinity stay.",
+  },
+  injectedResources: {
+    key: ANNOTATION.injectedResources,
+    setting: "injectedResources",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: parseResources,
+    allowed: "a list of at most 16 resources and quantities, such as cpu=100m,memory=128Mi",
+    defaultText: "small requests and memory limits; a CPU limit only if all other containers of the pod have one",
+    description:
+      "The requests and limits of each container that redis-ha adds to the pod, for namespaces whose LimitRange or ResourceQuota refuses the defaults.",
+  },
+  expose: {
+    key: ANNOTATION.expose,
+    setting: "expose",
+    scope: "group",
+    readFrom: "annotation",
+    parse: oneOf("none", "NodePort", "LoadBalancer"),
+    allowed: "none, NodePort or LoadBalancer",
+    ...defaultsTo("none"),
+    description:
+      "The type of the master Service, for clients outside of the cluster; they connect to it and cannot use the sentinels (docs/expose.md).",
+  },
+  tls: {
+    key: ANNOTATION.tls,
+    setting: "tlsSecret",
+    scope: "group",
+    readFrom: "spec",
+    parse: secretOf,
+    allowed: "secret:NAME (a Secret of the same namespace with the keys tls.crt, tls.key and ca.crt, as cert-manager makes it)",
+    defaultText: "no TLS",
+    description:
+      "Clients, replication and sentinels use only TLS, on the same ports. The group loads a renewed certificate while it runs (docs/tls.md).",
+  },
+  adoption: {
+    key: ANNOTATION.adoption,
+    setting: "adoption",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: oneOf("copy", "restart", "start-empty"),
+    allowed: "copy, restart or start-empty",
+    defaultText: "the webhook sets copy, or restart where no copy can start beside it",
+    description:
+      "How a running plain Redis becomes a group. copy: a new pod copies its data. restart: it restarts on its volume. start-empty: its data in memory is given up (docs/adoption.md).",
+  },
+  emptyDir: {
+    key: ANNOTATION.emptyDir,
+    setting: "emptyDir",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: volumeNames,
+    allowed: "up to 8 names of volumes, with commas",
+    defaultText: "none",
+    description: "Each pod gets an emptyDir instead of these volumes, so their data ends with the last pod (docs/adoption.md).",
+  },
+  claimPerPod: {
+    key: ANNOTATION.claimPerPod,
+    setting: "claimPerPod",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: volumeName,
+    allowed: "the name of a volume",
+    defaultText: "the webhook sets it when it adopts a plain Redis",
+    description:
+      "The pods get a claim each instead of this shared data volume: a hostPath, an nfs volume, or the one claim of a StatefulSet (docs/adoption.md).",
+  },
+  claimSize: {
+    key: ANNOTATION.claimSize,
+    setting: "claimSize",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: storageSize,
+    allowed: "a size such as 500Mi or 8Gi",
+    defaultText: "the size of the template's claim",
+    description: "The size of the claims that redis-ha makes for the pods. A larger value enlarges them.",
+  },
+  claimClass: {
+    key: ANNOTATION.claimClass,
+    setting: "claimClass",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: storageClassName,
+    allowed: "the name of a storage class",
+    defaultText: "the class of a provisioned claim, or else the cluster's default",
+    description: "The storage class of new claims that redis-ha makes for the pods.",
+  },
+  archive: {
+    key: ANNOTATION.archive,
+    setting: "archive",
+    scope: "group",
+    readFrom: "spec",
+    parse: parseStore,
+    problem: (text: string) => problemOf(readStore(text)),
+    allowed: "s3://BUCKET/PATH, with options such as ?endpoint=https://HOST&region=NAME",
+    defaultText: "no archive",
+    description: "Stores every write there. A group without data restores itself from it (docs/archive.md).",
+  },
+  archiveSecret: {
+    key: ANNOTATION.archiveSecret,
+    setting: "archiveSecret",
+    scope: "group",
+    readFrom: "spec",
+    parse: secretNamed,
+    allowed: "the name of a Secret of the same namespace",
+    defaultText: "the pod's workload identity",
+    description: "The credentials of the store.",
+  },
+  archiveRetention: {
+    key: ANNOTATION.archiveRetention,
+    setting: "archiveRetentionMs",
+    scope: "group",
+    readFrom: "spec",
+    parse: parseRetention,
+    allowed: "a time such as 1.5h, 30d or 2w, from 1m to 3650d",
+    // The archiver applies this default, so the setting stays absent.
+    defaultText: `${RETENTION.defaultMs / DAY_MS}d`,
+    description: "How far back the archive can be restored.",
+  },
+  from: {
+    key: ANNOTATION.from,
+    setting: "from",
+    scope: "group",
+    readFrom: "spec",
+    parse: parseSource,
+    problem: (text: string) => problemOf(readSourceLocation(text)),
+    allowed: "s3://BUCKET/PATH, redis://HOST:PORT or rediss://HOST:PORT",
+    defaultText: "a new group is empty",
+    description: "A new group starts as a clone of this archive, or follows this Redis until redis-ha promote.",
+  },
+  fromSecret: {
+    key: ANNOTATION.fromSecret,
+    setting: "fromSecret",
+    scope: "group",
+    readFrom: "spec",
+    parse: secretNamed,
+    allowed: "the name of a Secret of the same namespace",
+    defaultText: "archive-secret for a store, none for a Redis",
+    description: "The credentials of the source.",
+  },
+  fromTime: {
+    key: ANNOTATION.fromTime,
+    setting: "fromTimeMs",
+    scope: "group",
+    readFrom: "spec",
+    parse: parseTime,
+    allowed: "a time with its zone, such as 2026-03-01T12:00:00Z, or Unix seconds",
+    defaultText: "the end of the archive",
+    description: "The moment that the clone gets.",
+  },
+  fromFollow: {
+    key: ANNOTATION.fromFollow,
+    setting: "fromFollow",
+    scope: "group",
+    readFrom: "spec",
+    parse: oneOf("true", "false"),
+    allowed: "true or false",
+    ...defaultsTo("false"),
+    description: "true: a read-only standby that follows the archive until redis-ha promote.",
+  },
+} as const satisfies Record<keyof typeof ANNOTATION, AnnotationRow<unknown>>;
+
+export type TableRow = (typeof TABLE)[keyof typeof TABLE];
+
+/** The annotations that the handlers can also read from a pod's environment variables, by their names in `ANNOTATION` and `ENV`. */
+export const ALSO_IN_ENV = (Object.keys(TABLE) as (keyof typeof TABLE)[]).filter(
+  (name): name is NameAlsoInEnv => TABLE[name].readFrom === "annotation-or-env",
+);
+type NameAlsoInEnv = {
+  [Name in keyof typeof TABLE]: (typeof TABLE)[Name]["readFrom"] extends "annotation-or-env" ? Name : never;
+}[keyof typeof TABLE];

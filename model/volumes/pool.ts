@@ -1,0 +1,139 @@
+/** The pool of claims from which the pods of a Deployment with one claim get their own (docs/design/claims.md). Pure. */
+import type { PersistentVolumeClaim, Pod } from "../../kube/types.ts";
+import { parseJson } from "../limits/long-values.ts";
+import { MAX_NAME_LENGTH, POOL } from "../names.ts";
+
+/** What the handlers keep in the annotation POOL.record of the siblings. */
+export interface PoolRecord {
+  /** the claims with the newest data; that of the master comes first */
+  readonly current: readonly string[];
+  /** the claims on which a pod of the group may run */
+  readonly used: readonly string[];
+  /** the original was deleted and created again, and has not followed a master since */
+  readonly replaced?: true | undefined;
+  /** the claim for the next pod */
+  readonly offer?: string | undefined;
+  /** by claim: the node to which its disk is, or may still be, attached */
+  readonly attached?: Readonly<Record<string, Attachment>>;
+  /** by claim: since when the zone of its disk has had no living node, in ms since 1970 */
+  readonly zoneLostAt?: Readonly<Record<string, number>>;
+  /** the claims that lead to the folder of another claim, so that deleting their volume may delete that folder */
+  readonly sharingFolder?: readonly string[];
+}
+
+export interface Attachment {
+  readonly node: string;
+  /** when its pod was first found gone from that node, in ms since 1970; absent: the pod is there */
+  readonly freedAt?: number;
+}
+
+export interface Pool {
+  /** the claim that the pod template names */
+  readonly original: string;
+  /** the claims that exist, by name: the original, and then its siblings by number */
+  readonly claims: ReadonlyMap<string, PersistentVolumeClaim>;
+  readonly record: PoolRecord;
+  /** the storage classes that provision volumes. Read only by the webhook, and only if no claim shows which class to use */
+  readonly classes?: { readonly names: readonly string[]; readonly hasDefault: boolean } | undefined;
+}
+
+/** A pool has at most this many claims, whatever a tenant asks for. */
+export const MAX_CLAIMS = 64;
+
+/**
+ * The original of a template whose data volume is inline, such as a `hostPath`. No claim has this name. It gives the siblings
+ * theirs, and stands for that volume in the record.
+ */
+export const inlineOriginal = (cluster: string, volume: string): string => `${cluster}.${volume}.inline`;
+export const isInline = (original: string): boolean => original.endsWith(".inline");
+
+export const siblingName = (original: string, number: number): string => `${original}-${number}-redis-ha`;
+export const originalOf = (claim: string): string => claim.replace(/-[1-9]\d?-redis-ha$/, "");
+export const isSibling = (claim: string | undefined): claim is string => claim !== undefined && originalOf(claim) !== claim;
+export const siblingsOf = ({ claims }: Pick<Pool, "claims">): string[] => [...claims.keys()].filter(isSibling);
+
+export const claimsOf = ({ spec }: Pod): string[] =>
+  spec?.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ?? [];
+
+/** Whether the pod cannot run anything on its claim yet. */
+export const awaitsGrant = ({ metadata: { annotations = {} } = {}, status }: Pod): boolean =>
+  annotations[POOL.claim] !== undefined && annotations[POOL.granted] === undefined && status?.phase !== "Running";
+
+export const isPlaceholder = ({ spec }: Pod): boolean => spec?.schedulingGates?.some(({ name }) => name === POOL.gate) === true;
+
+export const sizeOfClaim = (claim: PersistentVolumeClaim | undefined): string | undefined =>
+  claim?.spec?.resources?.requests?.storage;
+
+/** @param all claims of the namespace */
+export function poolOf(original: string, all: readonly PersistentVolumeClaim[]): Pool {
+  const claims = new Map(
+    all
+      .map((claim) => [claim.metadata?.name ?? "", claim] as const)
+      .filter(([name]) => originalOf(name) === original)
+      .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1)),
+  );
+  const [text] = siblingsOf({ claims }).flatMap((name) => claims.get(name)?.metadata?.annotations?.[POOL.record] ?? []);
+  if (text === undefined) return { original, claims, record: { current: [original], used: [original] } };
+  const stored = fieldsOf(text);
+  const list = (value: unknown): string[] =>
+    Array.isArray(value) ? value.slice(0, MAX_CLAIMS).filter((one) => typeof one === "string") : [];
+  const existing = (value: unknown): string[] =>
+    list(value).filter((name) => claims.has(name) || (name === original && isInline(original)));
+  // An original that was deleted and created again has none of the group's data. It is empty, or restored by the user.
+  const isReplaced = stored.uid !== claims.get(original)?.metadata?.uid;
+  const current = existing(stored.current).filter((name) => name !== original || !isReplaced);
+  const record = {
+    current,
+    used: existing(stored.used),
+    offer: existing([stored.offer])[0],
+    attached: entriesOf(stored.attached, claims, attachmentOf),
+    zoneLostAt: entriesOf(stored.zoneLostAt, claims, (value) => (typeof value === "number" ? value : undefined)),
+    sharingFolder: existing(stored.sharingFolder),
+  };
+  const wasReplaced = (isReplaced || stored.replaced === true) && claims.has(original);
+  return { original, claims, record: { ...record, ...(wasReplaced && { replaced: true }) } };
+}
+
+export const poolRecordText = (
+  { original, claims, record }: Pool,
+  { current, used, offer, attached, zoneLostAt, sharingFolder }: PoolRecord,
+): string =>
+  JSON.stringify({
+    current,
+    used,
+    offer,
+    attached,
+    zoneLostAt,
+    sharingFolder,
+    uid: claims.get(original)?.metadata?.uid,
+    replaced: current.includes(original) ? undefined : record.replaced,
+  });
+
+/** The valid entries of a stored map by claim. */
+function entriesOf<T>(stored: unknown, claims: Pool["claims"], read: (value: unknown) => T | undefined): Record<string, T> {
+  return byClaim(claims.keys(), (claim) => (Object.hasOwn(Object(stored), claim) ? read(Object(stored)[claim]) : undefined));
+}
+
+/** A map with an entry for each claim for which `read` has a value. */
+export function byClaim<T>(claims: Iterable<string>, read: (claim: string) => T | undefined): Record<string, T> {
+  const map: Record<string, T> = Object.create(null);
+  for (const claim of claims) {
+    const value = read(claim);
+    if (value !== undefined) map[claim] = value;
+  }
+  return map;
+}
+
+function attachmentOf(value: unknown): Attachment | undefined {
+  const { node, freedAt }: Record<string, unknown> = Object(value);
+  if (typeof node !== "string" || node.length > MAX_NAME_LENGTH) return undefined;
+  return typeof freedAt === "number" ? { node, freedAt } : { node };
+}
+
+function fieldsOf(text: string): Record<string, unknown> {
+  try {
+    return Object(parseJson(text));
+  } catch {
+    return {};
+  }
+}
