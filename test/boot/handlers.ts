@@ -16,6 +16,7 @@ import { silentLog } from "../../report/log.ts";
 import { createMetrics } from "../../report/metrics.ts";
 import { type FakeApi, startFakeApi } from "../unit/kube/fake-api.ts";
 import type { Pod } from "./pod.ts";
+import { runningTest } from "./running-test.ts";
 import { until } from "./wait.ts";
 
 const ID = { namespace: "default", cluster: "cache" };
@@ -47,8 +48,13 @@ export class Handlers {
     this.api = api;
   }
 
-  static async make(pods: readonly Pod[], password: string): Promise<Handlers> {
+  /**
+   * @param separate those of the pods that have separate users. The handlers must never see such a pod without that setting:
+   *   their connection would log in as the user default, and stay without rights
+   */
+  static async make(pods: readonly Pod[], password: string, separate: readonly Pod[] = []): Promise<Handlers> {
     const handlers = new Handlers(pods, await startFakeApi());
+    for (const pod of separate) handlers.separate.add(pod);
     for (const pod of pods) handlers.register(pod);
     handlers.setPassword(password);
     handlers.start();
@@ -100,6 +106,9 @@ export class Handlers {
   }
 
   async close(): Promise<void> {
+    const lastRound = JSON.stringify(this.view()?.facts?.members, undefined, 1);
+    const log = [...this.notices, `the members in the last round: ${lastRound}`].join("\n");
+    runningTest.getStore()?.logs.set(`handlers-${this.pods[0]?.ip}.log`, Buffer.from(log));
     this.stop();
     await this.api.close();
   }

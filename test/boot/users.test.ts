@@ -222,9 +222,8 @@ test.concurrent("pods with shared and with separate users fail over without redi
   const sandbox = await Sandbox.make(await serverBinary("redis 8.0"));
   const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
   await sandbox.publish(pods);
-  const handlers = await Handlers.make(pods, PASSWORD);
+  const handlers = await Handlers.make(pods, PASSWORD, pods.slice(1));
   try {
-    for (const pod of pods.slice(1)) handlers.separate.add(pod);
     for (const pod of pods) await start(handlers, pod);
     const kinds = new Set<boolean>();
     while (kinds.size < 2) {
@@ -250,13 +249,12 @@ test.concurrent("sentinels log in again when a pod with shared users gets their 
   const shared = await sandbox.pod("0");
   const pods = [shared, await sandbox.pod("1"), await sandbox.pod("2")];
   await sandbox.publish(pods);
-  const handlers = await Handlers.make(pods, PASSWORD);
+  const handlers = await Handlers.make(pods, PASSWORD, pods.slice(1));
   const loggedIn = async () => {
     const clients = (await shared.call("client", "list")).join("\n").split("\n");
     return clients.filter((line) => /name=sentinel-\w+-cmd /.test(line) && line.includes(` user=${USER.system} `)).length === 2;
   };
   try {
-    for (const pod of pods.slice(1)) handlers.separate.add(pod);
     for (const pod of pods) await start(handlers, pod);
     await until("both logins", loggedIn, 60_000);
     handlers.stop();
@@ -328,7 +326,7 @@ test.concurrent("with separate users a new password in the Secret changes only t
   const sandbox = await Sandbox.make(await serverBinary("valkey 8.1"));
   const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
   await sandbox.publish(pods);
-  const handlers = await Handlers.make(pods, PASSWORD);
+  const handlers = await Handlers.make(pods, PASSWORD, pods);
   const accept = async (password: string): Promise<boolean[]> =>
     (
       await Promise.all(
@@ -336,7 +334,6 @@ test.concurrent("with separate users a new password in the Secret changes only t
       )
     ).map(([reply]) => reply === "PONG");
   try {
-    for (const pod of pods) handlers.separate.add(pod);
     for (const pod of pods) await start(handlers, pod);
     const first = await whole(handlers);
     await until("the password is kept", async () => handlers.keptPasswords);
