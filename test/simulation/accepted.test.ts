@@ -14,13 +14,15 @@ const LOSSES = {
   "late-replica-has-newer-aof-time.json": { count: "passedOver", log: /Recovered: .* newest data files/ },
   "replica-that-only-handlers-cannot-reach.json": { count: "passedOver", log: /FailedOver: / },
 };
+/** INV2 does not excuse this loss, so that any other way to it still fails a run. */
+const UNANNOUNCED = "elected-sentinel-ends-before-its-hello.json";
 /** A loss also depends on the random delays of a run, which every change of the models shifts. */
 const SEEDS = 15;
 
 const pool = new WorkerPool(1);
 afterAll(() => pool.end());
 
-test.each(readdirSync(FOLDER))("%s has its documented loss", async (file) => {
+test.each(readdirSync(FOLDER).filter((file) => file !== UNANNOUNCED))("%s has its documented loss", async (file) => {
   const { count, log } = LOSSES[file];
   const plan = readPlan(join(FOLDER, file));
   let verdict = await pool.run(plan, true);
@@ -29,4 +31,13 @@ test.each(readdirSync(FOLDER))("%s has its documented loss", async (file) => {
   expect({ broken: verdict.broken, why: verdict.why }).toEqual({ broken: "", why: "" });
   expect(verdict[count]).toBeGreaterThan(0);
   expect(verdict.log).toContainEqual(expect.stringMatching(log));
+});
+
+test(`${UNANNOUNCED} has its documented loss`, async () => {
+  const plan = readPlan(join(FOLDER, UNANNOUNCED));
+  let verdict = await pool.run(plan, true);
+  for (let more = 1; more < SEEDS && verdict.broken !== "INV2"; more += 1)
+    verdict = await pool.run({ ...plan, seed: plan.seed + more }, true);
+  expect(verdict.broken).toBe("INV2");
+  expect(verdict.log).toContainEqual(expect.stringContaining("the guard makes this server the master again"));
 });
