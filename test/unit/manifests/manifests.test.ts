@@ -134,7 +134,7 @@ describe("RBAC", () => {
     // In cli/, scan only `serve`. The other commands run with the user's permissions, so they need no RBAC rules here.
     ["handlers/**", "certs/**", "kube/**", "webhook/**", "cli/serve/**", "report/**"].flatMap((files) =>
       globSync(files.endsWith("**") ? `${files}/*.ts` : `${files}.ts`, { cwd: ROOT }).flatMap((file) =>
-        [...text(file).matchAll(/\bPATH\.(\w+)\(/g)].map(([, name]) => resourceOf(name as keyof typeof PATH)),
+        [...text(file).matchAll(/\bPATH\.(\w+)/g)].map(([, name]) => resourceOf(name as keyof typeof PATH)),
       ),
     ),
   );
