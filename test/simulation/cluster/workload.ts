@@ -33,6 +33,9 @@ const PLAIN: Part = { plain: true, redis: true, sentinel: false, role: undefined
 const PLAIN_TEMPLATE: Template = { revision: "7d9c5b8f64", cluster: undefined };
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
+/** As long as the shortest pod-template-hash, or the handlers could not derive the Deployment from the name of a pod that is gone. */
+const revisionName = (number: number): string => `rev${String(number).padStart(2, "0")}`;
+
 export class Workload {
   readonly #shared: PodWorld;
   readonly #options: WorkloadOptions;
@@ -48,7 +51,7 @@ export class Workload {
   /** true: when a StatefulSet shrinks, each pod ends before the one with the next lower number */
   endsInOrder: boolean;
   /** the revisions of the group's pods; the last is the present one */
-  readonly #revisions = ["rev0"];
+  readonly #revisions = [revisionName(0)];
   #rollouts = 0;
   #isRefused = false;
 
@@ -101,7 +104,7 @@ export class Workload {
 
   /** Changes the template, or goes back to the former one. The caller replaces the pods. */
   revise(to: "new" | "former"): void {
-    if (to === "new") this.#revisions.push(`rev${++this.#rollouts}`);
+    if (to === "new") this.#revisions.push(revisionName(++this.#rollouts));
     else if (this.#revisions.length > 1) this.#revisions.pop();
     if (this.#objects.template !== PLAIN_TEMPLATE) this.#objects.setTemplate(this.#groupTemplate);
   }
