@@ -345,7 +345,7 @@ as_unresponsive_server() { [ "$settled" = yes ] || target_offset=; }
 # The server follows the placeholder. It has started without a master, or it is a master that has stepped down.
 as_replica_without_master() {
   # Reset the state: a server that already had a master follows the placeholder again after DEBUG RESTART.
-  settled=no restored=no
+  settled=no restored=no target_offset=
   start_placeholder
   ask
   if this_server_is_named && has_resigned "$HA_LOCAL"; then
@@ -353,7 +353,6 @@ as_replica_without_master() {
     say "waiting: this master was cut off, and has stepped down; it takes writes again when most sentinels reach it"
     return 0
   fi
-  target_offset=
   if this_server_is_named; then
     say "waiting: the sentinels name this restarted pod as the master of $HA_NAME; reads and writes are refused until a failover, or until redis-ha-handlers chooses a master"
     ask_failover

@@ -96,6 +96,12 @@ describe.each(NAMED_MASTER_CASES)("the sentinels say $sentinels", ({ sentinels, 
   });
 });
 
+test("the watcher of a master that has stepped down forgets the offset that it once had to reach as a replica", () => {
+  const steppedDown = "start_placeholder() { :; }; this_server_is_named() { :; }; has_resigned() { :; }; say() { :; }";
+  const code = `${steppedDown}; target_offset=7; as_replica_without_master; echo "target=$target_offset"`;
+  expect(real.shell(situationWith({ sentinels: ["a 7", "a 7", "a 7"] }), code).trim()).toBe("target=");
+});
+
 describe.each(MIN_REPLICAS_CASES)("min-replicas-to-write: %j", ({ replicas, settings = {}, before, after, needed }) => {
   const sentinels = Array.from({ length: replicas + 1 }, () => "a 7");
   const acknowledged = Array.from({ length: replicas }, () => 500);
