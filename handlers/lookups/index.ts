@@ -1,4 +1,4 @@
-/** The table of a group's lookups. A calm group of several pods needs none that asks the API server for its own objects. */
+/** The table of a group's lookups. A calm group of several pods needs none of its own. */
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { GroupOptions } from "../group/source.ts";
