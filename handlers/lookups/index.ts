@@ -15,7 +15,7 @@ export interface LookupOptions extends GroupOptions {
 /** Called once for each group. The function that it returns starts the reads that are due, and returns what is known. */
 type Row<Fact> = (options: LookupOptions) => (facts: GroupFacts, memory: Memory) => Fact;
 
-/** By the fact that each lookup produces. `LOOKUP_MS` in model/timing/lookups.ts has their intervals. */
+/** By the fact that each lookup produces. `LOOKUP_MS` in model/timing/lookups.ts has the intervals of those of one group. */
 const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } = {
   // While the master is the only pod of its Deployment: has that left the group?
   mastersDeployment: lookUpMastersDeployment,

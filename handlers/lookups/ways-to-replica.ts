@@ -5,7 +5,7 @@ import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupFacts, PodFact, WayToReplica } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { NAMES } from "../../model/timing.ts";
+import { LOOKUP_MS } from "../../model/timing.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { isForReading, keepsAllPods, selectsOthers } from "../owned/existing-service.ts";
 import { masterServers } from "../owned/further-services.ts";
@@ -28,7 +28,7 @@ export function lookUpWaysToReplica(options: GroupOptions): (facts: GroupFacts) 
     const read = async (): Promise<WayToReplica[]> =>
       replica === undefined ? [] : await waysTo(options, replica, [replica, ...masterServers(facts)]);
     // The clients can move between the replicas, and the same Services lead to all of them.
-    return lookup.of({ occasion: "writes", maxAgeMs: NAMES.straySearchMs, read, ifFailed: () => [] }, replica !== undefined);
+    return lookup.of({ occasion: "writes", maxAgeMs: LOOKUP_MS.waysToReplica, read, ifFailed: () => [] }, replica !== undefined);
   };
 }
 

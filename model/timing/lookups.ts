@@ -14,6 +14,8 @@ export const LOOKUP_MS = {
   scale: 30_000,
   /** The plain Redis of a group that redis-ha cannot manage. */
   stillServing: 10_000,
+  /** The Services that lead to a replica to which clients write. */
+  waysToReplica: 60_000,
   /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */
   foreignReplicas: 10_000,
 } as const;

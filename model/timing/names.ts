@@ -18,6 +18,4 @@ export const NAMES = {
   strayForMs: 10_000,
   /** They count as ended after this long without one. */
   strayQuietMs: 45_000,
-  /** The pause between two searches for the Services through which they come. */
-  straySearchMs: 60_000,
 } as const;
