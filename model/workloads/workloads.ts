@@ -1,5 +1,4 @@
 /** What the handlers know of a Deployment, a StatefulSet or a ReplicaSet. handlers/lookups/workloads.ts reads it. */
-import type { Deployment } from "../../kube/types.ts";
 import type { WorkloadNames } from "../adoption/pod-hostname.ts";
 import type { AdvisedWorkload } from "../advice/kubectl.ts";
 import type { Unread } from "../lookup.ts";
@@ -24,6 +23,11 @@ export interface WorkloadCondition {
   readonly status?: string;
   readonly reason?: string;
   readonly lastUpdateTime?: string;
+}
+
+export interface PodSelector {
+  readonly matchLabels?: Record<string, string>;
+  readonly matchExpressions?: { key: string; operator: string; values?: string[] }[];
 }
 
 /** Each field is small, although a tenant's workload can take a megabyte. */
@@ -51,7 +55,7 @@ export interface WorkloadFact extends WorkloadScale {
   readonly conditions: readonly WorkloadCondition[];
   /** absent: its condition ReplicaFailure is not True. `since` is by the clock of the controller */
   readonly replicaFailure: { readonly since: number | undefined } | undefined;
-  readonly selector: NonNullable<Deployment["spec"]>["selector"] | "too-long";
+  readonly selector: PodSelector | "too-long";
   /** of a ReplicaSet: the Deployment that controls it */
   readonly deployment: { readonly name: string; readonly uid: string } | undefined;
   readonly names: WorkloadNames;
