@@ -350,6 +350,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"]);
       await until("a replica that seems to copy", async () => {
         const now = await replicas();
+        // On a busy machine a replica can miss a reading.
+        if (now.length < 2) return false;
         for (const [at, { redis }] of now.entries()) expect(redis.offset).toBeGreaterThanOrEqual(before[at]?.redis.offset ?? 0);
         expect(now.map((one) => hasMastersData(one, replid))).toEqual([true, true]);
         return now.some(({ redis }) => redis.syncing && !redis.linkUp);
