@@ -77,3 +77,5 @@ export function kubernetesVersion(wanted: string): string {
 
 /** The library with which Flux applies manifests. */
 export const FLUX_SSA = "0.77.0";
+/** conda-forge's `argocd-cli`, which also contains the controller and the repo server. */
+export const ARGO_CD = "3.4.3";
