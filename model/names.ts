@@ -354,6 +354,11 @@ export const tlsHostNames = (namespace: string, service: string): readonly [stri
   `${service}.${namespace}`,
   `${service}.${namespace}.svc.cluster.local`,
 ];
+/** An adopted group has both its user's Service and the default one, and its certificate may be for either. */
+export const certificateNames = (namespace: string, cluster: string, service: string): readonly [string, ...string[]] => [
+  ...tlsHostNames(namespace, service),
+  ...(service === masterServiceName(cluster) ? [] : tlsHostNames(namespace, masterServiceName(cluster))),
+];
 /** The name of the PodDisruptionBudget for the Redis pods. */
 export const budgetName = (cluster: string): string => `${cluster}-redis-ha`;
 /** The name of the PodDisruptionBudget for the pods with the role `sentinel`. */

@@ -61,7 +61,7 @@ export interface TlsSecretSeen {
   readonly namespace: string;
   readonly cluster: string;
   readonly secret: string;
-  /** the Service name that clients use, which the certificate must contain */
+  /** the master Service according to the pods' annotations */
   readonly service: string;
   /** undefined: the Secret does not exist */
   readonly data: Readonly<Record<string, string>> | undefined;

@@ -4,7 +4,7 @@ import type { GroupId } from "../../model/facts.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { type Facts, type Finding, finding } from "./findings.ts";
 
-export const statusOf = ({ groups }: Facts, { namespace, cluster }: GroupId): PrintedGroup | undefined =>
+export const statusOf = ({ groups }: Pick<Facts, "groups">, { namespace, cluster }: GroupId): PrintedGroup | undefined =>
   groups.find((group) => group.namespace === namespace && group.cluster === cluster);
 
 /** What the group waits for; undefined: its state does not pass by itself. */

@@ -5,11 +5,12 @@ import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Secret } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { LABEL, masterServiceName, tlsHostNames } from "../../model/names.ts";
+import { certificateNames, LABEL, masterServiceName } from "../../model/names.ts";
 import type { Target } from "../target.ts";
 import { duration } from "../terminal.ts";
 import type { Check, Finding, TlsSecretSeen } from "./findings.ts";
 import { finding } from "./findings.ts";
+import { statusOf } from "./passing.ts";
 
 /** Warn 3 days before a certificate expires, so that a warning on Friday evening can wait until Monday. */
 const SOON_MS = 3 * 86_400_000;
@@ -56,14 +57,16 @@ export async function readTlsSecrets(
   return seen.flat();
 }
 
-export const groupCertificates: Check = ({ tlsSecrets, now }) =>
+export const groupCertificates: Check = ({ tlsSecrets, groups, now }) =>
   tlsSecrets.flatMap(({ namespace, cluster, secret, service, data }): Finding[] => {
     const subject = `${namespace}/${cluster}: Secret ${secret}`;
     const mend = ADVICE.inspectCertificate(namespace);
     const about = (level: Finding["level"], message: string): Finding => finding(level, "tls", message, mend);
     if (data === undefined)
       return [about("broken", `${subject} does not exist. No pod can start, and redis-ha cannot connect to running pods`)];
-    const { usable, problems } = inspectGroupCertificate(data, tlsHostNames(namespace, service), now);
+    // No annotation names a Service that the group has taken over.
+    const inUse = statusOf({ groups }, { namespace, cluster })?.service || service;
+    const { usable, problems } = inspectGroupCertificate(data, certificateNames(namespace, cluster, inUse), now);
     if (problems.length > 0) return problems.map((problem) => about("broken", `${subject} ${problem}`));
     const leftMs = (usable?.until ?? 0) - now;
     return leftMs < SOON_MS ? [about("warning", `${subject} has a certificate that expires in ${duration(leftMs)}`)] : [];

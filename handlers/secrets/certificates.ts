@@ -12,7 +12,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { PodFact } from "../../model/facts.ts";
-import { masterServiceName, tlsHostNames } from "../../model/names.ts";
+import { certificateNames } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES, SECRETS } from "../../model/timing.ts";
@@ -171,10 +171,7 @@ export class GroupTls {
     const version = secret.metadata?.resourceVersion;
     if (version !== undefined && last?.version === version && steadyNow() - last.at < secretPeriodMs(this.#options.schedule))
       return;
-    // An adopted group has both its user's Service and the default one, and the certificate may be for either.
-    const services = new Set([source.masterServiceName(), masterServiceName(group.cluster)]);
-    const [first = "", ...others] = [...services].flatMap((service) => tlsHostNames(group.namespace, service));
-    const names: Identity["names"] = [first, ...others];
+    const names = certificateNames(group.namespace, group.cluster, source.masterServiceName());
     const inspected = await tls?.inspect(secret.data ?? {}, names, Date.now());
     // If the TLS process gave no result, leave `entry.inspected` unchanged, so that the next read tries again.
     if (inspected === undefined || this.#entries.get(name) !== entry) return;

@@ -27,8 +27,10 @@ async function seen(lifeMs: number, name?: string): Promise<TlsSecretSeen> {
   return { namespace: "shop", cluster: "cache", secret: "cache-tls", service: "cache-master", data };
 }
 
-const found = (one: TlsSecretSeen): string[] =>
-  groupCertificates({ tlsSecrets: [one], now: NOW } as unknown as Facts).map(({ level, message }) => `${level}: ${message}`);
+const found = (one: TlsSecretSeen, groups: readonly object[] = []): string[] =>
+  groupCertificates({ tlsSecrets: [one], groups, now: NOW } as unknown as Facts).map(
+    ({ level, message }) => `${level}: ${message}`,
+  );
 
 test("lists each Secret of the pods once, with the Service name that its certificate must contain", () => {
   const [secret, service] = ["cache-tls", { [ANNOTATION.masterService]: "redis" }];
@@ -50,6 +52,13 @@ test("reports a certificate that is about to expire, missing or wrong", async ()
   expect(found(await seen(90 * DAY_MS, "db.shop.svc"))).toEqual([
     "broken: shop/cache: Secret cache-tls has a certificate for DNS:db.shop.svc, but not for cache-master.shop.svc",
   ]);
+});
+
+test("the certificate of an adopted group may name the user's Service or the default one", async () => {
+  const groups = [{ namespace: "shop", cluster: "cache", service: "orders" }];
+  expect(found(await seen(90 * DAY_MS, "orders.shop.svc"), groups)).toEqual([]);
+  expect(found(await seen(90 * DAY_MS), groups)).toEqual([]);
+  expect(found(await seen(90 * DAY_MS, "db.shop.svc"), groups)).toEqual([expect.stringContaining("not for orders.shop.svc")]);
 });
 
 test("a Secret that may not be read is listed as unread; a missing one is a finding", async () => {
