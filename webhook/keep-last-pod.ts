@@ -62,6 +62,8 @@ function isLastCopy(stored: JsonObject, isMarked: boolean): boolean {
   const workload = readWorkload(stored);
   const { kind, isBeingDeleted, replicas, strategy, template } = workload;
   if (isBeingDeleted || replicas === 0) return false;
+  // With `OrderedReady`, Kubernetes itself scales down only while all pods that stay are Ready.
+  if (workload.startsPodsInOrder && workload.pods.all > replicas) return false;
   if (kind === "StatefulSet") return mayLeaveOnlyUnready(workload, asNumber(at(stored, "status", "readyReplicas")) ?? 0);
   // A plain pod is Ready while it is still empty.
   return !endsAllPods(strategy, replicas) && (isMarked || !template.isInGroup);
@@ -69,7 +71,7 @@ function isLastCopy(stored: JsonObject, isMarked: boolean): boolean {
 
 /**
  * Whether all pods that stay may be among those that are not Ready. With `podManagementPolicy: Parallel`, a StatefulSet
- * deletes by ordinal, whatever the state of the others.
+ * deletes by ordinal, whatever the state of the others. The handlers know which pods are Ready, and overrule this by MAY_END.
  */
 function mayLeaveOnlyUnready({ pods, replicas, hasClaimTemplates, template }: WorkloadFacts, ready: number): boolean {
   // After a roll-out the pod returns to its volume. And the new template may be what the other pods need.

@@ -1,6 +1,7 @@
 /**
  * The first part of the way back. The webhook refuses the deletion of the group's last pod until this policy marks the
  * pod, so the copy may take as long as it needs. The policy `release` then moves the role within the grace period.
+ * The same mark lets a StatefulSet scale down past an unready pod.
  */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
@@ -15,6 +16,7 @@ import { withHelp } from "../../../model/status/causes.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import { handoverCandidates } from "../failover/successor.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
+import { mayScaleDownPastUnready } from "../workloads/scale-down.ts";
 import { copyToHeir } from "./adopt.ts";
 import { heir } from "./server-pair.ts";
 
@@ -22,10 +24,15 @@ export const lastPod: Policy = ({ facts, found, memory }): Step => {
   if (!facts.leading || found.kind !== "confirmed") return NOTHING;
   const { pod } = found.member;
   const isLeaving = facts.leaving === pod.uid;
-  // A mark counts even after the user has annotated the workload again: Kubernetes may still want to delete this pod.
-  if (pod.terminating || pod.orphan || (!isLeaving && pod.mayEnd === undefined)) return NOTHING;
+  if (pod.terminating || pod.orphan) return NOTHING;
   const mark = (mayEnd: boolean): Action[] =>
     mayEnd === pod.mayEnd ? [] : [{ kind: "mark-pod", pod, role: undefined, inSync: undefined, mayEnd }];
+  if (pod.ofStatefulSet) {
+    const mayEnd = mayScaleDownPastUnready(facts, pod, found.address);
+    return mayEnd || pod.mayEnd !== undefined ? { actions: mark(mayEnd) } : NOTHING;
+  }
+  // A mark counts even after the user has annotated the workload again: Kubernetes may still want to delete this pod.
+  if (!isLeaving && pod.mayEnd === undefined) return NOTHING;
   const isLast = redisMembers(facts).every((one) => one === found.member || one.pod.terminating || one.pod.orphan);
   if (!isLast) return { actions: mark(handoverCandidates(facts, found.address).length > 0) };
 

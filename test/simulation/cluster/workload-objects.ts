@@ -23,6 +23,7 @@ interface Options {
   readonly name: string;
   readonly stateful: boolean;
   readonly hasClaims: boolean;
+  readonly ordered: boolean;
   readonly replicas: number;
   readonly template: Template;
 }
@@ -41,17 +42,22 @@ export class WorkloadObjects {
   #reported = "";
 
   /** @param onScale called when `spec.replicas` changes, whoever has changed it */
-  constructor(api: ApiServer, { name, stateful, hasClaims, replicas, template }: Options, onScale: (replicas: number) => void) {
+  constructor(
+    api: ApiServer,
+    { name, stateful, hasClaims, ordered, replicas, template }: Options,
+    onScale: (replicas: number) => void,
+  ) {
     this.#api = api;
     this.#name = name;
     this.#kind = stateful ? "StatefulSet" : "Deployment";
     this.#plural = stateful ? "statefulsets" : "deployments";
     this.#template = template;
     const claims = hasClaims ? { volumeClaimTemplates: [{ metadata: { name: "data" } }] } : {};
+    const policy = stateful ? { podManagementPolicy: ordered ? "OrderedReady" : "Parallel" } : {};
     api.put(this.#plural, {
       kind: this.#kind,
       metadata: { name, namespace: NAMESPACE, uid: `uid-${name}`, generation: 1 },
-      spec: { replicas, selector: { matchLabels: { app: name } }, template: this.#templateObject, ...claims },
+      spec: { replicas, selector: { matchLabels: { app: name } }, template: this.#templateObject, ...claims, ...policy },
     });
     let known = replicas;
     api.watch({

@@ -64,7 +64,14 @@ export class Workload {
     this.part = part;
     this.endsInOrder = ordered;
     const template = plain ? PLAIN_TEMPLATE : this.#groupTemplate;
-    const object = { name, stateful, hasClaims: this.#hasClaims, replicas: this.replicas + this.plainReplicas, template };
+    const object = {
+      name,
+      stateful,
+      ordered,
+      hasClaims: this.#hasClaims,
+      replicas: this.replicas + this.plainReplicas,
+      template,
+    };
     this.#objects = new WorkloadObjects(shared.api, object, (replicas) => {
       shared.world.log(name, `is scaled to ${replicas}`);
       this.replicas = replicas;

@@ -69,12 +69,24 @@ test.for([
   { wanted: 3, all: 3, ready: 2, hasVolumes: false, isKept: false },
   { wanted: 3, all: 3, ready: 1, hasVolumes: true, isKept: false },
   { wanted: 1, all: 1, ready: 1, hasVolumes: false, isKept: false },
-])("a StatefulSet wants $wanted of $all pods, $ready Ready, volumes $hasVolumes: keeps its master $isKept", (row) => {
+])("a Parallel StatefulSet wants $wanted of $all pods, $ready Ready, volumes $hasVolumes: keeps its master $isKept", (row) => {
   const volumeClaimTemplates = row.hasVolumes ? [{ metadata: { name: "data" } }] : [];
   const stored = {
-    ...workload({}, GROUP, { spec: { replicas: row.wanted, volumeClaimTemplates } }),
+    ...workload({}, GROUP, { spec: { replicas: row.wanted, volumeClaimTemplates, podManagementPolicy: "Parallel" } }),
     kind: "StatefulSet",
     status: { replicas: row.all, readyReplicas: row.ready },
   };
   expect(refusal(stored) !== undefined).toBe(row.isKept);
+});
+
+test.for([
+  { podManagementPolicy: "OrderedReady", mayEnd: "" },
+  { podManagementPolicy: "Parallel", mayEnd: "True" },
+])("a StatefulSet with $podManagementPolicy scales to 1 past an unready pod", ({ podManagementPolicy, mayEnd }) => {
+  const stored = {
+    ...workload({}, GROUP, { spec: { replicas: 1, podManagementPolicy } }),
+    kind: "StatefulSet",
+    status: { replicas: 3, readyReplicas: 2 },
+  };
+  expect(refusal(stored, deletion({ mayEnd }))).toBeUndefined();
 });
