@@ -87,6 +87,8 @@ export interface PodFact extends ServerMemory {
   readonly slot: number | undefined;
   readonly roleLabel: string | undefined;
   readonly hasReadinessGate: boolean;
+  /** a readiness probe runs a command of the user, which may log in */
+  readonly hasOwnProbe?: boolean;
   /** whether the readiness condition IN_SYNC_GATE in the pod's status is True; undefined: the condition is not set */
   readonly inSync: boolean | undefined;
   /** the condition GIVEN_UP in the pod's status is True */
@@ -405,6 +407,8 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
   readonly secretUsers?: SecretUsers | undefined;
   /** absent: the users are not known, or this process does not lead */
   readonly userRecord?: UserRecord | undefined;
+  /** the `PodFact.revision` of the workload's template; read only while the pods declare different users */
+  readonly currentRevision?: string | Unread | undefined;
   /** in an adoption: the Services of the plain Redis that cannot follow the master; absent: nobody looks for them */
   readonly leftOutServices?: readonly LeftOutService[] | Unread | undefined;
   /** the group's servers ask for a password */

@@ -320,8 +320,9 @@ export class Group {
       epochHeard: this.#hints.epochHeard,
       pool: this.#options.pools?.fact(),
     };
-    const ofObjects = { leftOutServices: this.#objects.leftOutServices(facts), userRecord: this.#userKeeper.of(facts) };
-    return { ...this.#withLookups(facts, this.#memory), ...ofObjects };
+    const leftOutServices = this.#objects.leftOutServices(facts);
+    const withLookups = this.#withLookups(facts, this.#memory);
+    return { ...withLookups, leftOutServices, userRecord: this.#userKeeper.of(withLookups) };
   }
 
   #record(timeline: Timeline): void {

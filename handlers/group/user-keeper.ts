@@ -132,7 +132,7 @@ export class UserKeeper {
 
   #update(facts: GroupFacts, situation: Situation): void {
     const lists = readServers(facts).map(({ users }) => users);
-    const now = JSON.stringify([situation, this.#pods.uids, lists.length, facts.secretUsers?.state]);
+    const now = JSON.stringify([situation, this.#pods.uids, lists.length, facts.secretUsers?.state, facts.currentRevision]);
     const judged = this.#judged;
     if (judged?.situation === now && lists.every((users) => judged.users.has(users))) return;
     this.#judged = { situation: now, users: new WeakSet(lists) };

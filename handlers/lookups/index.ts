@@ -2,6 +2,7 @@
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
@@ -25,6 +26,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   deploymentsAtWork: lookUpDeploymentsAtWork,
   // While pods or the last master's volume are missing: was the workload scaled down?
   scale: lookUpScale,
+  // While pods declare different ACL users: is that a rollout or a rollback?
+  currentRevision: lookUpCurrentRevision,
   // While a server outside the group replicates from it: whose pod is that?
   foreignReplicas: lookUpForeignReplicas,
   // When a pod stands still or was killed: what does the kubelet say?

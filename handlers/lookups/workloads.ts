@@ -68,6 +68,7 @@ export function workloadFact({ kind, name }: WorkloadName, object: Workload): Wo
     annotated: pending === undefined ? TABLE.replicas.parse(annotatedText ?? "") : undefined,
     scaledBy: managerOfReplicas(metadata),
     firstOrdinal: (object as StatefulSet).spec?.ordinals?.start ?? 0,
+    revision: revisionOf(object),
     pods: status?.replicas ?? 0,
     isRollingOut: isRollingOut(object),
     pendingReplicas: pending,
@@ -79,6 +80,12 @@ export function workloadFact({ kind, name }: WorkloadName, object: Workload): Wo
     names: workloadNamesOf({ ...object, kind }),
     annotations: { own: annotationsForAdvice(metadata), template: annotationsForAdvice(template) },
   };
+}
+
+function revisionOf(object: Workload): string | undefined {
+  const revision =
+    (object as StatefulSet).status?.updateRevision ?? object.metadata?.annotations?.["deployment.kubernetes.io/revision"];
+  return revision === undefined ? undefined : short(revision, MAX_NAME_LENGTH);
 }
 
 function groupNamedIn(metadata: Metadata): string | undefined {

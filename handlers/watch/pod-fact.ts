@@ -86,6 +86,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     inSync: gate === undefined ? undefined : gate.status === "True",
     ...(isGivenUp(pod) && { givenUp: true }),
     ...mayEndOf(pod),
+    ...ownProbeOf(pod),
     volume: pooledClaimOf(pod) ?? pvcNameOf(pod, redis?.name) ?? inlineVolumeOf(pod, settings),
     settings: withFixedSettings(pod, settings),
     settingErrors: errors,
@@ -121,6 +122,11 @@ function slotFacts({ metadata }: Pod): Pick<PodFact, "slot" | "writtenOff" | "of
     ...(text === LOST_SLOT && metadata?.deletionTimestamp !== undefined && { writtenOff: true }),
     ...(metadata?.labels?.[POD_NAME_LABEL] !== undefined && { ofStatefulSet: true }),
   };
+}
+
+function ownProbeOf({ spec }: Pod): Pick<PodFact, "hasOwnProbe"> {
+  const programs = (spec?.containers ?? []).flatMap(({ readinessProbe }) => readinessProbe?.exec?.command?.[0] ?? []);
+  return programs.some((program) => program !== INJECTED.aliveCommand) ? { hasOwnProbe: true } : {};
 }
 
 function mayEndOf({ status }: Pod): Pick<PodFact, "mayEnd"> {

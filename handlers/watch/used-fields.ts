@@ -41,7 +41,7 @@ const POD: Fields<Pod> = {
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,
     readinessGates: true,
-    containers: { ...CONTAINER, image: true },
+    containers: { ...CONTAINER, image: true, readinessProbe: { exec: { command: true } } },
     initContainers: CONTAINER,
     volumes: { name: true, secret: { secretName: true }, persistentVolumeClaim: true, hostPath: {}, nfs: {} },
   },
@@ -75,6 +75,9 @@ export function usedOfPod(whole: Pod): Pod {
   const pod = pick(whole, POD);
   for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
     if (container.env) container.env = container.env.filter(({ name }) => VARIABLES.has(name));
+  // The arguments of a probe can have a password.
+  for (const { readinessProbe } of pod.spec?.containers ?? [])
+    if (readinessProbe?.exec?.command) readinessProbe.exec.command = readinessProbe.exec.command.slice(0, 1);
   return pod;
 }
 

@@ -12,6 +12,8 @@ export const LOOKUP_MS = {
   scaleInOutage: 5000,
   /** The workloads of a group with too few pods. */
   scale: 30_000,
+  /** A workload whose pods declare different ACL users. */
+  currentRevision: 10_000,
   /** The plain Redis of a group that redis-ha cannot manage. */
   stillServing: 10_000,
   /** The Services that lead to a replica to which clients write. */

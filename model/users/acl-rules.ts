@@ -37,6 +37,16 @@ export function haveSamePermissions(one: string | undefined, other: string | und
 /** The permissions of `rules` with the login of `other`. */
 export const withLoginOf = (other: string, rules: string): string => [...loginOf(other), ...permissionsOf(rules)].join(" ");
 
+/** The hashes of a user's passwords, each with its `#`. */
+export const passwordsOf = (rules: string): string[] => wordsOf(rules).filter((word) => word.startsWith("#"));
+
+/** Lets a user accept these passwords too. One with `nopass` does so already. */
+export function withPasswords(rules: string, passwords: readonly string[]): string {
+  const login = new Set(loginOf(rules));
+  const missing = passwords.filter((password) => !login.has(password));
+  return missing.length === 0 || login.has("nopass") ? rules : [...login, ...missing, ...permissionsOf(rules)].join(" ");
+}
+
 /** Redis 6.2 and 7.0 do not print the commands as they were given. They compute rules that fit only their own commands. */
 export const recomputesCommands = (version: string): boolean => /^redis (6\.|7\.0\.)/.test(version);
 

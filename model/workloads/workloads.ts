@@ -44,6 +44,8 @@ export interface WorkloadFact extends WorkloadScale {
   readonly mentionsRedisHa: boolean;
   /** the ordinal of a StatefulSet's first pod */
   readonly firstOrdinal: number;
+  /** of a StatefulSet: `status.updateRevision`. Otherwise the number that a Deployment shares with its current ReplicaSet */
+  readonly revision: string | undefined;
   /** `status.replicas` */
   readonly pods: number;
   /** pods of an earlier template may still run */

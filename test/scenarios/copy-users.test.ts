@@ -36,6 +36,7 @@ const KEY = randomBytes(32);
 class Group {
   master: string | undefined = "a";
   arePodsSteady = false;
+  currentRevision: string | undefined;
   readonly warnings: string[] = [];
   readonly #servers = new Map<string, Server>();
   #record: UserRecord | undefined;
@@ -152,7 +153,7 @@ class Group {
         redis: { ...redis, runId: `run-${bootedAt}`, version, users, report },
       };
     });
-    return { ...facts, members };
+    return { ...facts, members, currentRevision: this.currentRevision };
   }
 }
 
@@ -235,7 +236,7 @@ describe("a changed line", () => {
     expect([group.settle().rulesOf("shop"), group.warnings]).toEqual([[NEW], ["outdated-line shop"]]);
   });
 
-  test("ends with a roll-back that has replaced all pods", () => {
+  test("ends with a roll-back that has replaced all pods, if the workload cannot be read", () => {
     const group = groupOf(SHOP).settle().start("a", { shop: NEW }).start("b", { shop: NEW }).settle();
     expect(group.start("b", SHOP).settle().rulesOf("shop")).toEqual([NEW]);
     expect(group.start("a", SHOP).settle().rulesOf("shop")).toEqual([OLD]);
@@ -255,6 +256,82 @@ describe("a changed line", () => {
   test("of two new pods, the newer one wins", () => {
     const group = groupOf(SHOP).settle().start("d", { shop: NEW }).start("c", { shop: THIRD });
     expect(group.settle().rulesOf("shop")).toEqual([THIRD]);
+  });
+});
+
+describe("a rollback", () => {
+  const [FIRST, SECOND] = [{ pod: { revision: "first" } }, { pod: { revision: "second" } }];
+
+  function halfRolledOut(): Group {
+    const group = groupOf(SHOP, FIRST).settle().start("b", { shop: NEW }, SECOND);
+    group.currentRevision = "second";
+    return group.settle();
+  }
+
+  test.each([
+    ["of the template", "first"],
+    ["of a Secret, with a rollout", "third"],
+    ["of a Secret, with a deleted pod", "second"],
+  ])("%s wins with its first pod, and without a warning", (_, revision) => {
+    const group = halfRolledOut().start("a", { shop: NEW }, SECOND).settle().restartHandlers();
+    group.currentRevision = "unread";
+    group.start("c", SHOP, { pod: { revision } }).settle().currentRevision = revision;
+    expect([group.settle().rulesOf("shop"), group.warnings]).toEqual([[OLD], []]);
+  });
+
+  test("in the middle of a rollout wins at once, and can be undone too", () => {
+    const group = halfRolledOut();
+    group.currentRevision = "first";
+    expect(group.settle().rulesOf("shop")).toEqual([OLD]);
+    group.currentRevision = "second";
+    expect(group.settle().rulesOf("shop")).toEqual([NEW]);
+  });
+
+  test("is not a pod that the old revision replaces during a rollout", () => {
+    expect(halfRolledOut().start("a", SHOP, FIRST).settle().rulesOf("shop")).toEqual([NEW]);
+  });
+
+  test("is not a younger pod that has not read the changed Secret", () => {
+    const group = groupOf(SHOP, FIRST).settle();
+    group.start("a", { shop: NEW }, { pod: { revision: "first", restarts: 1 } }).currentRevision = "first";
+    expect(group.settle().rulesOf("shop")).toEqual([NEW]);
+  });
+
+  test("is not a saved file", () => {
+    const group = halfRolledOut().note("a", { isSaved: true }).settle();
+    group.start("c", SHOP, { looksSaved: true, pod: { revision: "second", volume: "disk" } });
+    expect(group.settle().rulesOf("shop")).toEqual([NEW]);
+  });
+});
+
+describe("a pod with a readiness probe of its own", () => {
+  const PROBED = { pod: { hasOwnProbe: true } };
+  const rollingOut = (lines: Users = { shop: NEW }): Group => groupOf(SHOP, PROBED).settle().start("c", lines, PROBED).settle();
+
+  test("accepts both passwords until it is replaced", () => {
+    const group = rollingOut().restartHandlers().settle();
+    expect(group.rulesOf("shop")).toEqual(["on #new #old +get", NEW]);
+    group.start("a", { shop: NEW }, PROBED).start("b", { shop: NEW }, PROBED).settle();
+    expect([group.rulesOf("shop"), group.warnings]).toEqual([[NEW], []]);
+  });
+
+  test("keeps a removed user, until ACL deletes it", () => {
+    const group = rollingOut({});
+    expect(group.rulesOf("shop")).toEqual([OLD, undefined]);
+    expect(group.change("a", "shop").settle().rulesOf("shop")).toEqual([undefined]);
+  });
+
+  test("loses the password that ACL revokes", () => {
+    expect(rollingOut().change("a", "shop", NEW).settle().rulesOf("shop")).toEqual([NEW]);
+  });
+
+  test("does not get a revoked password back", () => {
+    const group = groupOf(SHOP, PROBED).settle().change("a", "shop", THIRD).settle();
+    expect(group.start("c", { shop: NEW }, PROBED).settle().rulesOf("shop")).toEqual([NEW]);
+  });
+
+  test("does not pass its password on with a change of permissions", () => {
+    expect(rollingOut().change("a", "shop", "on #new #old +set").settle().rulesOf("shop")).toEqual(["on #new +set"]);
   });
 });
 

@@ -55,12 +55,13 @@ function changesFor(record: UserRecord, server: ReadServer): UserChange[] {
   const seen = record.servers.get(member.pod.uid);
   if (seen?.runId !== redis.runId) return [];
   const isFileSaved = mayBeSaved(server, record.isSaved);
+  const hasOwnProbe = member.pod.hasOwnProbe === true;
   return [...record.users].flatMap(([name, entry]) => {
     const present = users.rules.get(name);
     const isUpToDate = present === rulesInForce(entry).rules && (entry.change !== undefined || !seen.atStart.has(name));
     if (isUpToDate) return [];
-    const start = { line: lineOn(server, name), version: redis.version, mayBeSaved: isFileSaved };
-    const rules = rulesFor(entry, start, atStartOf(seen, name));
+    const user = { line: lineOn(server, name), version: redis.version, mayBeSaved: isFileSaved, hasOwnProbe, rules: present };
+    const rules = rulesFor(entry, user, atStartOf(seen, name));
     const wasSent = users.settled.has(name) && users.settled.get(name) === rules;
     return rules === present || wasSent ? [] : [{ name, rules, isLoginOnly: haveSamePermissions(rules, present) }];
   });

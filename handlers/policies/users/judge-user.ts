@@ -2,7 +2,15 @@
  * Decides which rules one user has in a group. It compares what was declared before, what the pods declare now, and what
  * was seen to change at run time. docs/reference/user-rules.md has the table of this function. Pure.
  */
-import { areAlike, haveSameLogin, haveSamePermissions, type PrintedRules, withLoginOf } from "../../../model/users/acl-rules.ts";
+import {
+  areAlike,
+  haveSameLogin,
+  haveSamePermissions,
+  type PrintedRules,
+  passwordsOf,
+  withLoginOf,
+  withPasswords,
+} from "../../../model/users/acl-rules.ts";
 import {
   type Declaration,
   MAX_RECORD,
@@ -23,6 +31,8 @@ export interface UserOnServer {
   readonly line: string;
   /** the line as a pod of release 0.3.0 would report it */
   readonly shortLine: string | undefined;
+  /** as `PodFact.hasOwnProbe` */
+  readonly hasOwnProbe: boolean;
   readonly hasAclFile: boolean;
   /** false for the user `default`, which exists without a line */
   readonly canBeAbsent: boolean;
@@ -43,6 +53,8 @@ export interface Pods {
   readonly areAllRead: boolean;
   /** no pod has come or gone for a while, so none is missing that its workload is about to replace */
   readonly areSteady: boolean;
+  /** the revision of their workload's template; undefined: not known */
+  readonly currentRevision: string | undefined;
 }
 
 /**
@@ -87,6 +99,7 @@ export function judgeUser(before: UserEntry, read: readonly UserOnServer[], pods
   const byAge = servers.toSorted((a, b) => a.origin.createdAt - b.origin.createdAt || a.origin.bootedAt - b.origin.bootedAt);
   const started = byAge.filter(({ earlier }) => isNew || earlier === undefined);
   for (const server of started) take(withLineOf(entry, server, newestPod));
+  take(withRollback(entry, byAge, pods));
   take(withLineOfAll(entry, byAge, pods));
   const outdated = isNew ? undefined : started.find((server) => isOutdated(before, entry, server));
   conflict ??= outdated && { kind: "outdated-line", pod: outdated.pod };
@@ -106,8 +119,27 @@ export function firstEntry(master: UserOnServer, newestPod: number): UserEntry {
   return { declared, former: [], change: { rules, version, isLoginOnly: false, after: newestPod } };
 }
 
-/** The rules that this server must have. A server whose start is right keeps its own words for them. */
+/**
+ * The rules that this server must have. A readiness probe logs in as it did at its pod's start, and a StatefulSet replaces no pod
+ * while another is unready. So a pod with such a probe keeps the login of its own line, unless that is revoked with ACL.
+ */
 export function rulesFor(
+  entry: UserEntry,
+  server: Pick<UserOnServer, "line" | "version" | "mayBeSaved" | "hasOwnProbe" | "rules">,
+  atStart: string | undefined,
+): string | undefined {
+  const ofGroup = rulesOfGroup(entry, server, atStart);
+  const hasOtherLine = !server.mayBeSaved && isReported(server.line) && !isSameLine(server.line, entry.declared.line);
+  const keepsLogin = server.hasOwnProbe && hasOtherLine && entry.change === undefined;
+  if (!keepsLogin || atStart === undefined || server.rules === undefined) return ofGroup;
+  if (ofGroup === undefined) return server.rules;
+  const accepted = new Set(passwordsOf(server.rules));
+  const stillAccepted = passwordsOf(atStart).filter((password) => accepted.has(password));
+  return withPasswords(ofGroup, stillAccepted);
+}
+
+/** The rules in force. A server whose start is right keeps its own words for them. */
+function rulesOfGroup(
   entry: UserEntry,
   server: Pick<UserOnServer, "line" | "version" | "mayBeSaved">,
   atStart: string | undefined,
@@ -140,11 +172,25 @@ function startOf({ declared }: UserEntry, server: UserOnServer): string | undefi
 
 /** Records what a client has changed on a server that decides. */
 function withChangeOn(entry: UserEntry, server: Server, newestPod: number): UserEntry {
-  const { rules, version, start, earlier = start } = server;
-  if (!server.decides || server.isCopy || rules === earlier.rules || rules === rulesFor(entry, server, start.rules)) return entry;
-  const asDeclared = rulesFor({ ...entry, change: undefined }, server, start.rules);
-  if (rules === asDeclared) return { ...entry, change: undefined };
+  const { version, start, earlier = start } = server;
+  if (!server.decides || server.isCopy || server.rules === earlier.rules) return entry;
+  const unchanged = { ...server, rules: earlier.rules };
+  const expected = rulesFor(entry, unchanged, start.rules);
+  if (server.rules === expected) return entry;
+  const asDeclared = rulesFor({ ...entry, change: undefined }, unchanged, start.rules);
+  if (server.rules === asDeclared) return { ...entry, change: undefined };
+  const rules = withoutProbeLogin(server.rules, expected, rulesOfGroup(entry, server, start.rules));
   return { ...entry, change: { rules, version, isLoginOnly: haveSamePermissions(rules, asDeclared), after: newestPod } };
+}
+
+/** A change of permissions must not give the whole group a password that one pod keeps for its probe. */
+function withoutProbeLogin(
+  changed: string | undefined,
+  ofPod: string | undefined,
+  ofGroup: string | undefined,
+): string | undefined {
+  if (changed === undefined || ofGroup === undefined || ofPod === ofGroup) return changed;
+  return haveSameLogin(changed, ofPod) ? withLoginOf(ofGroup, changed) : changed;
 }
 
 /** Judges the line of a server that has just been seen for the first time. */
@@ -206,9 +252,22 @@ function declaredBy(entry: UserEntry, { line, start, origin, isStartCertain, pod
 const withLine = (lines: readonly string[], line: string): string[] =>
   [...lines.filter((one) => one !== line), line].slice(-MAX_RECORD.former);
 
+/** A former line counts like a new one if the workload has returned to it, by its template or by a Secret or ConfigMap. */
+function withRollback(entry: UserEntry, byAge: readonly Server[], { currentRevision }: Pods): Verdict {
+  const { declared, former } = entry;
+  const newest = byAge.findLast(({ origin }) => origin.revision === currentRevision);
+  if (newest === undefined || newest.mayBeSaved || !isReported(newest.line)) return { entry };
+  if (isSameLine(newest.line, declared.line) || !former.some((line) => isSameLine(line, newest.line))) return { entry };
+  const isRollOutUndone = declared.origin.revision !== currentRevision && declared.origin.createdAt > newest.origin.createdAt;
+  return isRollOutUndone || isLaterPod(newest.origin, declared.origin) ? declaredBy(entry, newest) : { entry };
+}
+
+/** The start counts too, because a container of an old pod reads its files again when it restarts. */
+const isLaterPod = (one: Origin, other: Origin): boolean => one.createdAt > other.createdAt && one.bootedAt > other.bootedAt;
+
 /**
- * A former line, or one of a saved file, proves nothing in a single pod: an old pod may have restarted. It becomes the
- * declaration when all pods have it, and the manifest has produced it since. That is how a roll-back ends.
+ * Otherwise a former line, or one of a saved file, proves nothing in a single pod: an old pod may have restarted. It becomes the
+ * declaration when all pods have it, and the manifest has produced it since.
  */
 function withLineOfAll(entry: UserEntry, byAge: readonly Server[], pods: Pods): Verdict {
   const { declared, change } = entry;
@@ -234,5 +293,6 @@ function withLineOfAll(entry: UserEntry, byAge: readonly Server[], pods: Pods): 
 function isOutdated(before: UserEntry, entry: UserEntry, server: Server): boolean {
   const isReplaced =
     !isSameLine(server.line, entry.declared.line) && !haveSameLogin(server.start.rules, rulesInForce(entry).rules);
-  return isReplaced && isReported(server.line) && before.declared.line === entry.declared.line;
+  const mayBeRollback = !server.mayBeSaved && isLaterPod(server.origin, entry.declared.origin);
+  return isReplaced && !mayBeRollback && isReported(server.line) && before.declared.line === entry.declared.line;
 }

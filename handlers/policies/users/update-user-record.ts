@@ -1,6 +1,7 @@
 /** Brings the record of a group's users up to date with what its servers say. judge-user.ts decides about each user. Pure. */
 
 import type { GroupFacts } from "../../../model/facts.ts";
+import { ifRead } from "../../../model/lookup.ts";
 import { type RedisMember, redisUp } from "../../../model/members.ts";
 import { lineOf, shortLineOf } from "../../../model/servers/start-checksums.ts";
 import { DEFAULT_USER, isRole, type UsersFact } from "../../../model/users/acl-users.ts";
@@ -102,7 +103,7 @@ export function updateUserRecord(before: UserRecord | undefined, facts: GroupFac
   if (names.size > MAX_RECORD.users || names.size * servers.length > MAX_RECORD.comparisons) return "too-large";
   const users = new Map<string, UserEntry>();
   const conflicts: UserConflict[] = [];
-  const pods = { areAllRead, areSteady: situation.arePodsSteady };
+  const pods = { areAllRead, areSteady: situation.arePodsSteady, currentRevision: ifRead(facts.currentRevision) };
   for (const name of names) {
     if (isManagedUser(facts, name)) continue;
     const judged = judgeOn(readings, name, before?.users.get(name), reference, pods);
@@ -147,6 +148,7 @@ function readingOf(server: ReadServer, record: UserRecord | undefined, isSaved: 
     origin: originOf(server),
     version: redis.version,
     isLeaving: member.pod.terminating,
+    hasOwnProbe: member.pod.hasOwnProbe === true,
     hasAclFile: hasAclFile(server),
     mayBeSaved: mayBeSaved(server, isSaved),
     isStartCertain: seen?.isStartCertain ?? !users.isChanged,
