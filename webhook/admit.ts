@@ -104,7 +104,7 @@ function nothing(skipped: string, outcome: AdmissionOutcome = "skipped"): Omit<A
 
 const MAX_ERRORS = 20;
 /** The maximum length of one error, in characters. An error can quote a text of any length from the request. */
-const ERROR_LENGTH = 1000;
+const ERROR_LENGTH = 1500;
 
 /** Lists the errors of the object together, up to MAX_ERRORS, so that a person can correct them in one step. */
 export function refusalMessage(subject: string, errors: readonly string[]): string {

@@ -1,8 +1,8 @@
 /** Advice that changes a Deployment or StatefulSet. */
 
-import { ANNOTATION } from "../names.ts";
+import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
-import { change, say } from "./advice.ts";
+import { change, joined, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
 
 // `kubectl replace` would write the whole copy into this annotation, and the next `kubectl apply` would then remove all that
@@ -27,7 +27,25 @@ function optionPatch({ container, hasArgs, valueAt }: OptionPlace, option: strin
   return hasArgs ? words.map((word) => ({ op: "add", path: `${path}/-`, value: word })) : [{ op: "add", path, value: words }];
 }
 
+const stopPods = (workload: AdvisedWorkload, cluster: string): Wording[] => [
+  onWorkload(workload, "scale", "--replicas=0"),
+  inNamespace(workload.namespace, shell`wait pods -l ${`${LABEL.cluster}=${cluster}`} --for=delete --timeout=1h`),
+];
+
 export const ON_WORKLOADS = {
+  stopForChange: change(
+    (workload: AdvisedWorkload, cluster: string, replicas: number) =>
+      say`A stop keeps only the data that Redis saves. Stop the group, make this change again, and scale back to ${replicas}. To stop it: ${joined(stopPods(workload, cluster), " && ")}`,
+  ),
+  removeTlsFirst: change((workload: AdvisedWorkload, cluster: string, replicas: number) => {
+    const steps = [
+      ...stopPods(workload, cluster),
+      setAnnotation(workload, ANNOTATION.tls, null),
+      onWorkload(workload, "scale", `--replicas=${replicas}`),
+      onWorkload(workload, "rollout status"),
+    ];
+    return say`Restart the group without TLS, and then make this change again. This restart keeps only the data that Redis saves: ${joined(steps, " && ")}`;
+  }),
   // The user's manifest may lack the annotations, so the new StatefulSet is a copy of the running one. The file keeps that
   // copy in case its creation fails.
   startPodsInParallel: change((workload: AdvisedWorkload) => {

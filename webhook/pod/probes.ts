@@ -75,12 +75,16 @@ function injectTlsProbes(object: JsonObject, index: number, port: number, patch:
   for (const [name, probe] of Object.entries(wanted)) {
     if ((field(object, name) ?? null) === null) patch.set(["spec", "containers", index], object, name, probe);
   }
-  for (const name of ["startupProbe", "readinessProbe", "livenessProbe"]) {
-    const words = strings(at(object, name, "exec", "command"))?.join(" ") ?? "";
-    if (/(redis|valkey)-cli/.test(words) && !words.includes("--tls"))
-      warnings.push(`${name}: with ${ANNOTATION.tls}, use redis-cli --tls --cacert ${INJECTED.tlsMountPath}/ca.crt`);
-  }
+  for (const name of probesUnfitFor(object, true))
+    warnings.push(`${name}: with ${ANNOTATION.tls}, use redis-cli --tls --cacert ${INJECTED.tlsMountPath}/ca.crt`);
 }
+
+/** The names of the container's probes whose redis-cli cannot connect to a server with TLS, or to one without. */
+export const probesUnfitFor = (container: JsonObject | undefined, hasTls: boolean): string[] =>
+  ["startupProbe", "readinessProbe", "livenessProbe"].filter((name) => {
+    const words = strings(at(container, name, "exec", "command"))?.join(" ") ?? "";
+    return /(redis|valkey)-cli/.test(words) && words.includes("--tls") !== hasTls;
+  });
 
 /**
  * Adds the preStop hook that keeps a master running until another server is the master. A container has only one

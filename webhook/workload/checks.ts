@@ -54,8 +54,18 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "object", errors: volumeErrors },
   { on: UPDATES, about: "change", errors: ({ adoption }) => adoption.errors },
   { on: UPDATES, about: "change", errors: ({ settings }) => settings.errors },
-  { on: UPDATES, about: "change", withoutAnnotations: true, errors: ({ change }) => checkRunning(change) },
-  { on: ["leave"], about: "change", withoutAnnotations: true, errors: ({ change, plan }) => checkLeaving(change, plan) },
+  {
+    on: UPDATES,
+    about: "change",
+    withoutAnnotations: true,
+    errors: ({ change, context }) => checkRunning(change, context.namespace),
+  },
+  {
+    on: ["leave"],
+    about: "change",
+    withoutAnnotations: true,
+    errors: ({ change, plan, context }) => checkLeaving(change, plan, context.namespace),
+  },
 
   { on: UPDATES, about: "change", warnings: ({ adoption }) => adoption.warnings },
   { on: ALL, about: "change", warnings: ({ plan }) => plan.warnings },

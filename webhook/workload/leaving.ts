@@ -2,22 +2,25 @@
  * Checks the way out of a group (docs/adoption.md, "Back"). A loss of data is refused, because a warning would come too late.
  * A lost password can be set again, so it gets a warning. Pure.
  */
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { isInline, isSibling } from "../../model/volumes/pool.ts";
 import { hasPassword } from "../pod/known-password.ts";
 import { serverIn } from "../pod/template-reader.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { endsAllPods } from "./strategies.ts";
+import { changesProtocol, removeTlsFirst } from "./tls-change.ts";
 import type { WorkloadChange } from "./transition.ts";
 import { readStrategy, type WorkloadFacts } from "./workload-reader.ts";
 
-export function checkLeaving(change: WorkloadChange, plan: RollOutPlan): string[] {
+export function checkLeaving(change: WorkloadChange, plan: RollOutPlan, namespace: string): string[] {
   const { transition, workload, old, oldSettings } = change;
   if (transition !== "leave" || old === undefined || oldSettings.role === "sentinel") return [];
   // manifests/base/admission-policy.yaml refuses a workload of several pods, even while the webhook is down.
   if (old.replicas > 1) return [];
   const strategy = plan.strategy === undefined ? workload.strategy : readStrategy(plan.strategy);
-  const error = poolError(change) ?? hostPathError(change) ?? lastPodError(change, old, endsAllPods(strategy, 1));
+  const error = poolError(change, old, namespace) ?? hostPathError(change) ?? lastPodError(change, old, endsAllPods(strategy, 1));
   return error === undefined ? [] : [error];
 }
 
@@ -32,15 +35,20 @@ export function leavingWarnings({ transition, template, oldSettings }: WorkloadC
 }
 
 /** A plain pod mounts the original claim. That claim must have the newest data, or be free while a member can be copied. */
-function poolError({ pool, workload, storage, oldReplicas }: WorkloadChange): string | undefined {
+function poolError(
+  { pool, workload, template, storage, oldReplicas }: WorkloadChange,
+  old: WorkloadFacts,
+  namespace: string,
+): string | undefined {
   const [newest] = pool?.record.current ?? [];
   if (pool === undefined || !isSibling(newest)) return undefined;
   const original = isInline(pool.original) ? `volume "${storage.shared[0]?.name}"` : pool.original;
-  if (Math.min(oldReplicas, workload.replicas) === 0)
-    return (
-      `${ANNOTATION.cluster}: the newest data is on the claim ${newest}, and a plain pod would start on ${original}. ` +
-      "Scale to 1, and leave the group while that pod runs"
-    );
+  if (Math.min(oldReplicas, workload.replicas) === 0) {
+    const problem = `${ANNOTATION.cluster}: the newest data is on the claim ${newest}, and a plain pod would start on ${original}`;
+    if (changesProtocol(old, template))
+      return `${problem}. It can copy the data only from a running pod without TLS${removeTlsFirst(old, namespace)}`;
+    return `${problem}. Scale to 1, and leave the group while that pod runs: ${ADVICE.scale(workloadNamed(namespace, old), 1).text}`;
+  }
   if (!isInline(pool.original) && pool.record.used.includes(pool.original))
     return `${ANNOTATION.cluster}: a pod of the group still has the claim ${pool.original}. Make this change again when it has ended`;
   return undefined;

@@ -3,24 +3,36 @@
  * connect to the old pods. redis-ha could not reach the old pods either, because it uses the newest pod's settings. If
  * the workload was scaled to 0, every change is allowed.
  */
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { hasPassword } from "../pod/known-password.ts";
-import { allOptions, startText } from "../pod/plain-server.ts";
-import { plainTlsOf } from "../pod/plain-tls.ts";
 import { type PodTemplate, serverIn } from "../pod/template-reader.ts";
+import { changesProtocol, hasTls, probesToChange, removeTlsFirst } from "./tls-change.ts";
 import type { WorkloadChange } from "./transition.ts";
+import type { WorkloadFacts } from "./workload-reader.ts";
 
-const ADVICE =
+const NEEDS_STOP =
   "so a roll-out cannot change a running group. If its data is on volumes or not needed, scale to 0 first. Otherwise see";
 
 /** Returns an error message for each change that a roll-out cannot apply. */
-export function checkRunning({ old, template: after }: WorkloadChange): string[] {
+export function checkRunning(change: WorkloadChange, namespace: string): string[] {
+  const { old, template: after } = change;
   if (old === undefined || old.replicas === 0 || !old.template.optsIn) return [];
   const before = old.template;
   // An adoption that has not ended may be waiting for the right password, so the user must be able to correct it.
   const isAdopting = old.record.pods !== undefined;
   const ofPassword = isAdopting ? [] : password(before, after);
-  return [...membership(before, after), ...protocol(before, after, isAdopting), ...ofPassword, ...masterName(before, after)];
+  const errors = [...membership(before, after), ...protocol(old, after), ...ofPassword, ...masterName(before, after)];
+  return errors.map((error) => error + howToStop(change, old, namespace));
+}
+
+/** A further line with the commands. There is none if they would lose the data, or stop only a part of the group. */
+function howToStop({ transition, oldStorage, oldSettings }: WorkloadChange, old: WorkloadFacts, namespace: string): string {
+  const losesData = oldStorage.isInMemory || oldStorage.shared[0]?.savesNothing === true;
+  if (losesData || oldSettings.role !== "auto") return "";
+  if (transition === "leave") return removeTlsFirst(old, namespace);
+  return `\n  ${ADVICE.stopForChange(workloadNamed(namespace, old), oldSettings.cluster, old.replicas).text}`;
 }
 
 /**
@@ -33,25 +45,18 @@ function membership(before: PodTemplate, after: PodTemplate): string[] {
   if (from === undefined || to === undefined || before.roleName === "sentinel") return [];
   if (from !== to)
     return [
-      `${ANNOTATION.cluster}: the group "${to}" does not copy the data of the group "${from}", ${ADVICE} docs/adoption.md, "Back"`,
+      `${ANNOTATION.cluster}: the group "${to}" does not copy the data of the group "${from}", ${NEEDS_STOP} docs/adoption.md, "Back"`,
     ];
   if (after.roleName === "sentinel")
-    return [`${ANNOTATION.role}: pods with the role sentinel hold no data, ${ADVICE} docs/adoption.md, "Back"`];
+    return [`${ANNOTATION.role}: pods with the role sentinel hold no data, ${NEEDS_STOP} docs/adoption.md, "Back"`];
   return [];
 }
 
 /** Refuses turning TLS on or off, even when the workload leaves redis-ha: a pod without TLS cannot copy the data. */
-function protocol(before: PodTemplate, after: PodTemplate, isAdopting: boolean): string[] {
-  const [had, has] = [before, after].map(({ annotations }) => annotations[ANNOTATION.tls] !== undefined);
-  if (had === has) return [];
-  const server = serverIn(after, before.settings)?.container;
-  if (server !== undefined) {
-    // A configuration file can hide that the plain Redis speaks only TLS. Its adoption then waits for this annotation.
-    if (has && isAdopting && allOptions(server) === undefined) return [];
-    const leavesWithTls = !after.optsIn && plainTlsOf(server, startText(server))?.port === before.settings.port;
-    if (leavesWithTls) return [];
-  }
-  return [`${ANNOTATION.tls}: pods with and without TLS cannot connect to each other, ${ADVICE} docs/tls.md`];
+function protocol(old: WorkloadFacts, after: PodTemplate): string[] {
+  if (!changesProtocol(old, after)) return [];
+  const probes = after.isInGroup ? probesToChange(after, hasTls(after)) : "";
+  return [`${ANNOTATION.tls}: pods with and without TLS cannot connect to each other, ${NEEDS_STOP} docs/tls.md${probes}`];
 }
 
 /**
@@ -64,7 +69,7 @@ function password(before: PodTemplate, after: PodTemplate): string[] {
   const turnsPasswordOnOrOff = areBothKnown && wasOpen !== willBeOpen;
   if (!isSameGroup(before, after) || !turnsPasswordOnOrOff) return [];
   return [
-    `${ANNOTATION.auth}: pods with and without a password cannot replicate from each other, ${ADVICE} docs/annotations.md, "The password"`,
+    `${ANNOTATION.auth}: pods with and without a password cannot replicate from each other, ${NEEDS_STOP} docs/annotations.md, "The password"`,
   ];
 }
 
@@ -72,7 +77,7 @@ function password(before: PodTemplate, after: PodTemplate): string[] {
 function masterName(before: PodTemplate, after: PodTemplate): string[] {
   const isSame = before.annotations[ANNOTATION.masterName] === after.annotations[ANNOTATION.masterName];
   if (isSame || !isSameGroup(before, after)) return [];
-  return [`${ANNOTATION.masterName}: sentinels with the old and the new name cannot elect a master, ${ADVICE} docs/clients`];
+  return [`${ANNOTATION.masterName}: sentinels with the old and the new name cannot elect a master, ${NEEDS_STOP} docs/clients`];
 }
 
 /**

@@ -86,3 +86,24 @@ test("a server that saves nothing does not leave its group by a restart", () => 
   const old = running(update(running(file), annotated(file, GROUP)).stored);
   expect(update(old, annotated(old, {})).errors.join()).toContain("rollout restart");
 });
+
+test.for([1, 0])("the way back with TLS and %i pods is refused with steps that are allowed", (pods) => {
+  const group = update(running(FILE), annotated(FILE, { ...GROUP, [ANNOTATION.tls]: "secret:cert" })).stored;
+  const pool = { ...NEW, record: { ...NEW.record, current: [SIBLING], used: [SIBLING] } };
+  const old = running(group, pods);
+  expect(update(old, annotated(old, {}), pool).errors).toEqual([
+    expect.stringMatching(/--replicas=0 && .* annotate deployment cache redis-ha.io\/tls- && .* --replicas=1 && /),
+  ]);
+  const stopped = running(group, 0);
+  const withoutTls = update(stopped, annotated(stopped, GROUP), pool);
+  const restarted = running(withoutTls.stored);
+  expect([withoutTls.errors, update(restarted, annotated(restarted, {}), pool).errors]).toEqual([[], []]);
+});
+
+test("the refusal of TLS names a probe that would fail, before the group is stopped", () => {
+  const file = plainWorkload(ON_CLAIM, { readinessProbe: { exec: { command: ["redis-cli", "ping"] } } });
+  const old = running(update(running(file), annotated(file, GROUP)).stored);
+  expect(update(old, annotated(old, { ...GROUP, [ANNOTATION.tls]: "secret:cert" })).errors).toEqual([
+    expect.stringMatching(/add --tls .* in your readinessProbe\n.* scale deployment cache --replicas=0/),
+  ]);
+});

@@ -31,6 +31,11 @@ describe("a running group cannot change between plain and TLS", () => {
     expect(injectWorkload(next, { ...contextAt(), oldObject: before })).toMatchObject({ errors: refused, operations: [] });
   });
 
+  test("no command stops a group whose data is only in memory", () => {
+    const { errors } = injectWorkload(own({ ...cluster, ...tls }), { ...contextAt(), oldObject: own(cluster) });
+    expect(errors).toEqual([expect.not.stringContaining("kubectl")]);
+  });
+
   test.each([
     ["where nothing runs", own({ ...cluster, ...tls }), own(cluster, { replicas: 0 })],
     ["a plain server that becomes a group with TLS", own({ ...cluster, ...tls }), workload({})],

@@ -1,0 +1,110 @@
+/** Changes that are taken back, and must not stand still: a password, a number of pods, and a group with TLS. */
+import { expect } from "vitest";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ANNOTATION, REQUEST } from "../../model/names.ts";
+import { CLAIM_SPEC } from "../adoption-table.ts";
+import { type Cache, IN_GROUP, type Manifest, nameOf, ON_CLAIMS, onVolume } from "../advice/cache.ts";
+import { follow } from "../advice/follow.ts";
+import { untilSlowly } from "../advice/printed.ts";
+import { sideBySide } from "../advice/rows.ts";
+import { makeDayAuthority, makeTlsSecret, TLS_SECRET } from "./lib/tls.ts";
+
+const TLS = `secret:${TLS_SECRET}`;
+const OVER_TLS = ["--tls", "--insecure"];
+const LEAVE = [`${ANNOTATION.cluster}-`, `${ANNOTATION.tls}-`];
+
+const probe = (script: string): object => ({
+  readinessProbe: { periodSeconds: 2, timeoutSeconds: 10, failureThreshold: 1, exec: { command: ["sh", "-c", script] } },
+});
+
+async function refusalOf({ k8s, namespace, workload }: Cache, ...annotations: readonly string[]): Promise<string> {
+  const args = ["-n", namespace, "annotate", workload.kind, workload.name, ...annotations];
+  const { code, stderr } = await k8s.kubectl(args, { allowFailure: true });
+  expect(code).not.toBe(0);
+  return stderr;
+}
+
+async function leaveWithTls(cache: Cache, pods: number): Promise<void> {
+  await makeTlsSecret(cache.k8s, cache.namespace, await makeDayAuthority());
+  await cache.applyObject("v1", "PersistentVolumeClaim", "cache", CLAIM_SPEC);
+  await cache.startPlain(onVolume({ persistentVolumeClaim: { claimName: "cache" } }));
+  await cache.adopt(`${ANNOTATION.tls}=${TLS}`);
+  await cache.untilRolledOut(1);
+  cache.login = OVER_TLS;
+  await cache.untilReply("cache", "OK", "set", "written", "in the group");
+  await cache.scale(pods);
+
+  const own = { ...IN_GROUP, [ANNOTATION.tls]: TLS };
+  const workload = { ...cache.workload, annotations: { own, template: own } };
+  await follow(ADVICE.removeTlsFirst(workload, "cache", 1), await refusalOf(cache, ...LEAVE));
+  await cache.change("annotate", ...LEAVE);
+  await cache.untilRolledOut(1);
+  expect(await cache.pods("master")).toEqual([]);
+  cache.login = [];
+  await cache.expectKeys();
+  await cache.untilReply("cache", "in the group", "get", "written");
+}
+
+async function scalePastUnreadyPod(cache: Cache, podManagementPolicy: string): Promise<void> {
+  const server = { ...ON_CLAIMS.server, ...probe("test ! -e /data/unready") };
+  await cache.start({ spec: { ...ON_CLAIMS.spec, podManagementPolicy }, server }, 3);
+  await cache.kubectl("annotate", "service", cache.service, `${REQUEST.handover}=cache-2`);
+  await untilSlowly("the master cache-2", async () => expect((await cache.pods("master")).map(nameOf)).toEqual(["cache-2"]));
+  await cache.untilPods(3);
+  await cache.kubectl("exec", "cache-1", "-c", "redis", "--", "touch", "/data/unready");
+  await cache.change("wait", "--for=jsonpath={.status.readyReplicas}=2");
+  await cache.scale(1);
+  await cache.expectKeys();
+}
+
+/** @param args give `user` the password in the variable PASSWORD */
+async function rollPasswordBack(cache: Cache, user: string, args: readonly string[]): Promise<void> {
+  const loginWith = (password: string): string[] => ["--user", user, "--pass", password];
+  const logsIn = probe(`redis-cli auth ${user} "$PASSWORD" | grep -x OK`);
+  const release = (value: string): Manifest => ({
+    annotations: user === "default" ? { ...IN_GROUP, [ANNOTATION.auth]: "container" } : IN_GROUP,
+    server: { args, env: [{ name: "PASSWORD", value }], ...logsIn },
+  });
+  const expectOnly = async (valid: string, refused: string): Promise<void> => {
+    cache.login = loginWith(valid);
+    await cache.expectKeys();
+    await untilSlowly("the end of the other password", async () =>
+      expect(await cache.exec("redis-cli", "-h", cache.service, "auth", user, refused)).toContain("WRONGPASS"),
+    );
+  };
+  cache.login = loginWith("first");
+  await cache.start(release("first"), 3);
+  await cache.rollOut(release("second"), 3);
+  await expectOnly("second", "first");
+  await cache.change("rollout undo");
+  await cache.untilRolledOut(3);
+  await expectOnly("first", "second");
+  expect(await cache.events()).not.toContain("UserConflict");
+}
+
+const APP = ["--user", "app", "on", ">$(PASSWORD)", "~*", "+@all"];
+const REQUIREPASS = ["--requirepass", "$(PASSWORD)"];
+
+sideBySide("the way back", 2, {
+  "TLS and one PVC, with a running pod": (cache) => leaveWithTls(cache, 1),
+  "TLS and one PVC, without a pod": (cache) => leaveWithTls(cache, 0),
+
+  async "TLS is added to a stopped group"(space) {
+    const cache = space.other("statefulset");
+    await makeTlsSecret(cache.k8s, cache.namespace, await makeDayAuthority());
+    await cache.start(ON_CLAIMS);
+    await follow(ADVICE.stopForChange(cache.workload, "cache", 1), await refusalOf(cache, `${ANNOTATION.tls}=${TLS}`));
+    await cache.change("annotate", `${ANNOTATION.tls}=${TLS}`);
+    await cache.scale(1);
+    cache.login = OVER_TLS;
+    await cache.expectKeys();
+  },
+
+  "scaling past an unready pod, OrderedReady": (space) => scalePastUnreadyPod(space.other("statefulset"), "OrderedReady"),
+  "scaling past an unready pod, Parallel": (space) => scalePastUnreadyPod(space.other("statefulset"), "Parallel"),
+
+  "the password of an ACL user, Deployment": (cache) => rollPasswordBack(cache, "app", APP),
+  "the password of an ACL user, StatefulSet": (space) => rollPasswordBack(space.other("statefulset"), "app", APP),
+  "the password of requirepass, Deployment": (cache) => rollPasswordBack(cache, "default", REQUIREPASS),
+  "the password of requirepass, StatefulSet": (space) => rollPasswordBack(space.other("statefulset"), "default", REQUIREPASS),
+});
