@@ -35,6 +35,7 @@ export const ANNOTATION = {
   disruptionBudget: `${PREFIX}disruption-budget`,
   spread: `${PREFIX}spread`,
   injectedResources: `${PREFIX}injected-resources`,
+  exporter: `${PREFIX}exporter`,
   expose: `${PREFIX}expose`,
   tls: `${PREFIX}tls`,
   adoption: `${PREFIX}adoption`,

@@ -12,6 +12,7 @@ import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../cli/insta
 import { separateAccount } from "../cli/install/separate-account.ts";
 import { WEBHOOK_PORT } from "../cli/serve/serve-command.ts";
 import { GROUPS_ROLE, HANDLERS_FOR, handlersAccount, NODE_AGENT, SCALE_ROLE, SYSTEM_NAMESPACE } from "../model/names.ts";
+import { EXPORTER } from "../model/settings/exporter.ts";
 import { AKS_TERMS, FIND_AKS_TERMS, NETWORK_CHANGES, NETWORK_VARIABLES } from "./chart-managed.ts";
 import { inserted, withAgentPlacement, withPlacement, withPodMetadata } from "./chart-pods.ts";
 import { refusalYaml } from "./components.ts";
@@ -36,6 +37,16 @@ const imageOf = (key: string): string =>
 const NO_REBALANCE: readonly string[] = [
   '            {{- if eq (toString .Values.rebalance) "false" }}',
   "            - --no-rebalance",
+  "            {{- end }}",
+];
+
+/** Each part has a default, because `helm upgrade --reuse-values` from an earlier chart leaves the value unset. */
+const EXPORTER_IMAGE_ENV: readonly string[] = [
+  `            {{- $exporterRepository := (.Values.exporterImage).repository | default "${EXPORTER.repository}" }}`,
+  `            {{- $exporterImage := print $exporterRepository ":" ((.Values.exporterImage).tag | default "v${EXPORTER.version}") }}`,
+  `            {{- if ne $exporterImage "${EXPORTER.image}" }}`,
+  `            - name: ${EXPORTER.imageVariable}`,
+  "              value: {{ $exporterImage | quote }}",
   "            {{- end }}",
 ];
 
@@ -170,6 +181,7 @@ const CHANGES: Readonly<Record<string, readonly Change[]>> = {
         "            - name: REDIS_HA_ARCHIVER_IMAGE",
         `              value: ${imageOf("image")}`,
         "            {{- end }}",
+        ...EXPORTER_IMAGE_ENV,
         "            {{- with .Values.bootImage.pullPolicy }}",
         "            - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY",
         "              value: {{ . }}",
@@ -266,7 +278,7 @@ function refusal(rule: NamespaceRule, condition: string): Template {
 
 /** The monitoring objects. Their `{{ }}` belong to Prometheus, so they are escaped for Helm. */
 function monitoring(): Template {
-  const files = ["pod-monitor.yaml", "prometheus-rule.yaml"].map((name) =>
+  const files = ["pod-monitor.yaml", "exporter-pod-monitor.yaml", "prometheus-rule.yaml"].map((name) =>
     readFileSync(join(OVERLAYS, "monitoring", name), "utf8"),
   );
   const text = files

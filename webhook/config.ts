@@ -3,6 +3,7 @@ import { Option } from "commander";
 import { ANNOTATION, PREFIX } from "../model/names.ts";
 import { TABLE } from "../model/settings/annotation-table.ts";
 import { imageBeside } from "../model/settings/archive-settings.ts";
+import { EXPORTER } from "../model/settings/exporter.ts";
 import { asObject, type JsonObject } from "./json.ts";
 
 export interface InjectConfig {
@@ -17,6 +18,9 @@ export interface InjectConfig {
   /** the image of redis-ha itself, pulled like the boot image; undefined: not known, so no group can have an archive */
   readonly archiverImage: string | undefined;
   readonly archiverResources: JsonObject;
+  /** the image of redis_exporter; no annotation can choose it */
+  readonly exporterImage: string;
+  readonly exporterResources: JsonObject;
   /**
    * The sentinel sidecar runs with this user ID if the pod sets no user or sets root. If undefined, the platform (such
    * as OpenShift) chooses the ID.
@@ -36,6 +40,7 @@ export const DEFAULT_SENTINEL_RESOURCES: JsonObject = { requests: { cpu: "20m", 
 export const DEFAULT_BOOT_RESOURCES: JsonObject = { requests: { cpu: "10m", memory: "16Mi" }, limits: { memory: "64Mi" } };
 /** The limit leaves room for a second process, which `redis-ha archive --verify` starts in the container. */
 export const DEFAULT_ARCHIVER_RESOURCES: JsonObject = { requests: { cpu: "20m", memory: "96Mi" }, limits: { memory: "512Mi" } };
+export const DEFAULT_EXPORTER_RESOURCES: JsonObject = { requests: { cpu: "10m", memory: "32Mi" }, limits: { memory: "128Mi" } };
 
 /**
  * The user `redis` of the official Debian images. Any other number works too, because all users may write to the
@@ -52,6 +57,8 @@ export interface InjectFlags {
   readonly sentinelResources?: JsonObject;
   readonly archiverImage?: string;
   readonly archiverResources?: JsonObject;
+  readonly exporterImage?: string;
+  readonly exporterResources?: JsonObject;
   readonly sentinelUser?: number | "platform";
   readonly forbid?: ReadonlySet<string>;
 }
@@ -77,6 +84,10 @@ export function injectOptions(): Option[] {
     ),
     new Option("--archiver-resources <json>", "resources of the injected archiver")
       .env("REDIS_HA_ARCHIVER_RESOURCES")
+      .argParser(resources),
+    new Option("--exporter-image <image>", "image of the injected redis_exporter").env(EXPORTER.imageVariable),
+    new Option("--exporter-resources <json>", "resources of the injected redis_exporter")
+      .env("REDIS_HA_EXPORTER_RESOURCES")
       .argParser(resources),
     new Option(
       "--sentinel-user <uid>",
@@ -105,6 +116,8 @@ export function injectConfig(version: string, flags: InjectFlags = {}): InjectCo
     sentinelUser: flags.sentinelUser === "platform" ? undefined : (flags.sentinelUser ?? DEFAULT_SENTINEL_USER),
     archiverImage: flags.archiverImage || imageBeside(bootImage),
     archiverResources: flags.archiverResources ?? DEFAULT_ARCHIVER_RESOURCES,
+    exporterImage: flags.exporterImage || EXPORTER.image,
+    exporterResources: flags.exporterResources ?? DEFAULT_EXPORTER_RESOURCES,
     forbidden: flags.forbid ?? new Set(),
   };
 }

@@ -3,6 +3,7 @@ import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Deployment } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import { listed } from "../../model/text/short.ts";
 import { type Check, type Facts, finding, MISSING } from "./findings.ts";
 
@@ -18,7 +19,7 @@ export const priorityClass: Check = (facts) => {
 };
 
 /** The webhook's variables that name the images which it injects. */
-const IMAGE_VARIABLES: readonly string[] = ["REDIS_HA_BOOT_IMAGE", "REDIS_HA_ARCHIVER_IMAGE"];
+const IMAGE_VARIABLES: readonly string[] = ["REDIS_HA_BOOT_IMAGE", "REDIS_HA_ARCHIVER_IMAGE", EXPORTER.imageVariable];
 
 export const pinnedImages: Check = (facts) => {
   const images = ownDeployments(facts)

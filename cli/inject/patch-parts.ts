@@ -5,6 +5,7 @@
 
 import { IN_SYNC_GATE, INJECTED } from "../../model/names.ts";
 import { ARCHIVER } from "../../model/settings/archive-settings.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import { asObject, asString, field } from "../../webhook/json.ts";
 import { CLI_PASSWORDS } from "../../webhook/pod/env.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
@@ -15,6 +16,7 @@ export type Part =
   | "boot"
   | "sentinel"
   | "archiver"
+  | "exporter"
   | "command"
   | "environment"
   | "volumes"
@@ -32,6 +34,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   boot: `init container ${INJECTED.bootContainer}: brings the boot scripts into the pod; your image is not changed`,
   sentinel: `native sidecar ${INJECTED.sentinelContainer} (your image): watches the master and votes; without redis-ha it still fails over`,
   archiver: `container ${ARCHIVER.container} (the image of redis-ha): stores the writes of a replica, and plays them back`,
+  exporter: `container ${EXPORTER.container} (redis_exporter): serves the server's metrics on port ${EXPORTER.port}`,
   command: "a script starts the server as a replica, never as master; your command and arguments are kept",
   environment: "values for the boot scripts: group, sentinels, password (from the Secret), the pod's own address",
   volumes: "an emptyDir for the scripts and their files; a file with the sentinel's slot, which redis-ha sets while the pod runs",
@@ -73,6 +76,7 @@ export function partOf(operation: Operation): Part {
     const text = JSON.stringify("value" in operation ? operation.value : {});
     return text.includes(`"name":"${INJECTED.sentinelContainer}"`) ? "sentinel" : "boot";
   }
+  if ("value" in operation && field(asObject(operation.value), "name") === EXPORTER.container) return "exporter";
   return BY_PATH.find(([pattern]) => pattern.test(operation.path))?.[1] ?? "other";
 }
 

@@ -22,8 +22,8 @@ import {
   stringMap,
   strings,
 } from "../../webhook/json.ts";
-import { isArchiver } from "../../webhook/pod/archiver-container.ts";
 import { EVICTABLE_VOLUMES } from "../../webhook/pod/autoscaler.ts";
+import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
 import { jsonPointer, type Operation, type Path } from "../../webhook/pod/patch.ts";
 import { tcpProbes } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
@@ -79,7 +79,7 @@ export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninje
     work.keys(pod, ["spec", "affinity"], (key) => key === "podAntiAffinity");
   }
   for (const { object, index } of objects(at(pod, "spec", "containers"))) container(work, object, index, settings.port);
-  work.items(pod, ["spec", "containers"], isArchiver);
+  work.items(pod, ["spec", "containers"], isOptionalContainer);
   return work;
 }
 

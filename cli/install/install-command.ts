@@ -6,6 +6,8 @@ import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { DaemonSet, Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
+import { variablesOf } from "../archive/group.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
@@ -24,6 +26,7 @@ import { DEFAULT_NETWORK, isWebhook, networkChange, networkOf, networkProblem, t
 interface Flags extends TargetFlags {
   image?: string;
   bootImage?: string;
+  exporterImage?: string;
   onlyNamespaces?: string[];
   allNamespaces?: boolean;
   requirePodSecurity?: boolean;
@@ -52,6 +55,7 @@ export function installCommand(): Command {
     .description("install redis-ha into the cluster, or bring it to this version")
     .option("--image <image>", "image of redis-ha in your registry")
     .option("--boot-image <image>", "image of the injected init container in your registry")
+    .option("--exporter-image <image>", "image of redis_exporter in your registry; '' for the public one (default: as installed)")
     .option(
       "--only-namespaces <names>",
       "allow groups only in these namespaces, such as a,b (default: as installed, else all)",
@@ -170,7 +174,10 @@ async function install(target: Target, flags: Flags): Promise<void> {
   const webhook = installed.items.find(isWebhook);
   const network = networkFor(flags, networkOf(webhook));
   const rebalance = flags.rebalance ?? rebalances(installed.items);
-  const objects = manifests({ ...options, rebalance, network }).map((object) => keepForbidden(object, installed.items));
+  const exporterImage = flags.exporterImage ?? variablesOf(webhook?.spec?.template.spec?.containers[0])[EXPORTER.imageVariable];
+  const objects = manifests({ ...options, rebalance, network, exporterImage }).map((object) =>
+    keepForbidden(object, installed.items),
+  );
   for (const object of objects) {
     const change = webhook !== undefined && isWebhook(object) ? networkChange(webhook, object as Deployment) : [];
     if (change.length > 0) await target.kube.jsonPatch(pathOf(object), change, { query: { fieldManager: FIELD_MANAGER } });

@@ -4,6 +4,7 @@ import { parseAllDocuments, stringify } from "yaml";
 import type { KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { GROUPS_ROLE, SCALE_ROLE } from "../../model/names.ts";
 import { imageBeside } from "../../model/settings/archive-settings.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { withNodeAgent } from "./node-agent.ts";
@@ -16,6 +17,8 @@ export interface InstallOptions {
   readonly image?: string | undefined;
   /** image of the injected init container */
   readonly bootImage?: string | undefined;
+  /** image of the injected redis_exporter; absent or empty: the default of the webhook */
+  readonly exporterImage?: string | undefined;
   /** the namespaces in which groups may run; default: all */
   readonly onlyNamespaces?: readonly string[] | undefined;
   /** groups may run only in namespaces that enforce a Pod Security standard */
@@ -88,8 +91,10 @@ export function manifests(options: InstallOptions = {}): KubeObject[] {
     if (container === undefined) continue;
     container.image = options.image ?? container.image;
     const boot = container.env?.find(({ name }) => name === BOOT_IMAGE_VARIABLE);
-    if (boot !== undefined && options.bootImage !== undefined) boot.value = options.bootImage;
-    if (boot !== undefined) nameArchiverImage(container, boot);
+    if (boot === undefined) continue;
+    if (options.bootImage !== undefined) boot.value = options.bootImage;
+    nameArchiverImage(container, boot);
+    if (options.exporterImage) container.env?.push({ name: EXPORTER.imageVariable, value: options.exporterImage });
   }
   const [configuration, rules] = [webhookConfiguration(objects), rulesOf(options)];
   return (options.nodeAgent === true ? withNodeAgent(objects) : objects).flatMap((object) => {

@@ -19,6 +19,12 @@ bootImage:
   # Names of pull Secrets in the namespaces of the groups. A group with an archive also pulls `image` with them.
   pullSecrets: []
 
+# The image that the annotation redis-ha.io/exporter adds (docs/monitoring.md). It is pulled with bootImage.pullSecrets.
+exporterImage:
+  repository: docker.io/oliver006/redis_exporter
+  # Empty means the version that this release is tested with. Use v1.83.0 or newer.
+  tag: ""
+
 # false: redis-ha can read Secrets, write objects and inject pods only in the namespaces where you bind the ClusterRole
 # redis-ha-groups (docs/tenants.md).
 allNamespaces: true
@@ -95,10 +101,10 @@ networkPolicy:
   # The addresses of the API server, for example [10.0.0.10/32].
   apiServer: []
 
-# Creates a PodMonitor and a PrometheusRule. Needs the Prometheus Operator.
+# Creates PodMonitors for redis-ha and for the exporters, and a PrometheusRule. Needs the Prometheus Operator.
 monitoring:
   enabled: false
-  # Labels of both objects. By default, kube-prometheus-stack reads only those with release: NAME-OF-ITS-RELEASE.
+  # Labels of these objects. By default, kube-prometheus-stack reads only those with release: NAME-OF-ITS-RELEASE.
   labels: {}
   # The address of the folder that contains docs/, for the runbook links of the alerts. Example:
   # https://git.example.org/redis-ha/blob/main/

@@ -1,4 +1,6 @@
 # The quickstart with redis_exporter beside each server (docs/monitoring.md).
+# The annotation redis-ha.io/exporter is the shorter way. Let only Prometheus reach port 9121: in this version, the
+# endpoint /scrape gives keys and the password to any caller.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

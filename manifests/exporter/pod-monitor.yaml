@@ -1,4 +1,5 @@
-# Scrapes the exporters of group.yaml. Apply it in the namespace of the group (docs/monitoring.md).
+# Scrapes the exporters of group.yaml, and those of the annotation redis-ha.io/exporter.
+# Apply it in the namespace of the group (docs/monitoring.md).
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:

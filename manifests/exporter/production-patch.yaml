@@ -1,5 +1,7 @@
 # Adds redis_exporter to manifests/examples/production.yaml, which has TLS and meets Pod Security `restricted`
 # (docs/monitoring.md).
+# The annotation redis-ha.io/exporter is the shorter way. Let only Prometheus reach port 9121: in this version, the
+# endpoint /scrape gives keys and the password to any caller.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

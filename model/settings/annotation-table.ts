@@ -388,6 +388,17 @@ export const TABLE = {
     description:
       "The requests and limits of each container that redis-ha adds to the pod, for namespaces whose LimitRange or ResourceQuota refuses the defaults.",
   },
+  exporter: {
+    key: ANNOTATION.exporter,
+    setting: "exporter",
+    scope: "pod",
+    readFrom: "annotation",
+    parse: oneOf("true", "false"),
+    allowed: "true or false",
+    ...defaultsTo("false"),
+    description:
+      "true: each redis pod runs redis_exporter, which serves Prometheus metrics on port 9121. It gets the group's password and certificate (docs/monitoring.md).",
+  },
   expose: {
     key: ANNOTATION.expose,
     setting: "expose",

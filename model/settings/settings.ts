@@ -65,6 +65,8 @@ export interface GroupSettings extends ArchiveSettings {
   readonly spread: "prefer" | "require" | "none";
   /** requests and limits of the injected containers; absent: the installation's defaults, adapted to the pod */
   readonly injectedResources?: Readonly<Record<string, string>>;
+  /** true: each Redis pod runs redis_exporter */
+  readonly exporter?: true;
   /** absent: redis-ha does not change the type of the master Service */
   readonly expose?: "NodePort" | "LoadBalancer";
   /** the Secret with the group's certificate; absent: no TLS */
@@ -164,6 +166,7 @@ export function parseSettings(
     disruptionBudget: readOrDefault(TABLE.disruptionBudget),
     spread: readOrDefault(TABLE.spread),
     ...optional("injectedResources", read(TABLE.injectedResources)),
+    ...optional("exporter", readOrDefault(TABLE.exporter) === "true" ? (true as const) : undefined),
     ...optional("expose", expose === "none" ? undefined : expose),
     ...optional("tlsSecret", read(TABLE.tls)),
     ...optional("adoption", read(TABLE.adoption)),

@@ -9,6 +9,7 @@ import { parseArgs } from "node:util";
 import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
 import type { Deployment, KubeObject } from "../../kube/types.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import { CHART } from "../../scripts/chart.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { run } from "../../scripts/cluster/process.ts";
@@ -178,10 +179,19 @@ await check("the node agent is that of redis-ha install, also with the values of
       "chart and command",
     );
 });
-await check("the PodMonitor and the PrometheusRule get monitoring.labels", async () => {
+await check("exporterImage reaches the webhook, and the values of an older chart lack it", async () => {
+  const imagesWith = async (values: string): Promise<unknown[]> =>
+    ((await rendered("--set", values)) as Deployment[])
+      .flatMap(({ spec }) => spec?.template?.spec?.containers[0]?.env ?? [])
+      .flatMap(({ name, value }) => (name === EXPORTER.imageVariable ? [value] : []));
+  equal(await imagesWith("exporterImage.repository=mirror/exporter"), [`mirror/exporter:v${EXPORTER.version}`], "the images");
+  equal(await imagesWith("exporterImage.tag=v2"), [`${EXPORTER.repository}:v2`], "the images");
+  equal(await imagesWith("exporterImage=null"), [], "the images");
+});
+await check("the PodMonitors and the PrometheusRule get monitoring.labels", async () => {
   const objects = await rendered("--set", "monitoring.enabled=true,monitoring.labels.release=stack");
   const labelled = objects.filter(({ metadata }) => metadata?.labels?.release === "stack").map(({ kind }) => kind);
-  equal(labelled.toSorted(), ["PodMonitor", "PrometheusRule"], "the labelled kinds");
+  equal(labelled.toSorted(), ["PodMonitor", "PodMonitor", "PrometheusRule"], "the labelled kinds");
 });
 await check("wrong values are refused, and the message names them", async () => {
   await refused("replicas=0", /replicas/);

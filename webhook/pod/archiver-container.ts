@@ -1,17 +1,17 @@
-/** Adds the archiver to the Redis pods of a group with the annotation `archive` or `from` (docs/archive.md). */
+/** The archiver in the Redis pods of a group with the annotation `archive` or `from` (docs/archive.md). */
 import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import { ANNOTATION, ENV, INJECTED } from "../../model/names.ts";
 import { ARCHIVER, ARCHIVER_ENV, envOfSettings } from "../../model/settings/archive-settings.ts";
 import { thousandths } from "../../model/settings/quantity.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
-import { asString, at, covers, field, type JsonObject, named, objects, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, named, objects, strings } from "../json.ts";
 import { needsArchiver, secretsOf } from "./archiver-secrets.ts";
 import { fromPod, groupEnv, text } from "./env.ts";
-import type { Patch } from "./patch.ts";
 import { END_OF_LOG } from "./redis-container.ts";
 import { containersOf, injectedResources } from "./resources.ts";
 import { bootSecurity } from "./security.ts";
 import type { PodView } from "./view.ts";
+import { tlsMounts } from "./volumes.ts";
 
 /** The arguments of the program. */
 const RUN = ["archiver", "run"] as const;
@@ -42,30 +42,12 @@ export const isArchiver = (container: JsonObject): boolean =>
   field(container, "name") === ARCHIVER.container &&
   [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])].includes(RUN[0]);
 
-/**
- * The archiver is a regular container, after the user's. A native sidecar that cannot be pulled or started would keep
- * Redis from starting. The archiver has no probes, and after SIGTERM it works until its Redis has ended.
- * Call this after all other steps that change containers: a removal changes their indexes.
- */
-export function injectArchiver(view: PodView, patch: Patch, warnings: string[]): void {
-  const path = ["spec", "containers"];
-  const list = at(view.pod, ...path);
-  const found = objects(list).find(({ object }) => isArchiver(object));
-  if (!needsArchiver(view.settings)) {
-    if (found !== undefined && view.fresh) patch.remove([...path, found.index]);
-    return;
-  }
-  const container = archiverSidecar(view);
-  if (found === undefined) patch.append(path, list, container);
-  else if (view.fresh && !(covers(found.object, container) && hasSameVariables(found.object, container)))
-    patch.replace([...path, found.index], container);
-  if (thousandths(at(container, "resources", "limits", "memory")) < thousandths(MIN_MEMORY))
-    warnings.push(`container "${ARCHIVER.container}": with a memory limit below ${MIN_MEMORY} it can be killed under load`);
+export function archiverWarnings(container: JsonObject): string[] {
+  const isTooSmall = thousandths(at(container, "resources", "limits", "memory")) < thousandths(MIN_MEMORY);
+  return isTooSmall
+    ? [`container "${ARCHIVER.container}": with a memory limit below ${MIN_MEMORY} it can be killed under load`]
+    : [];
 }
-
-/** A copied archiver may have a variable too many, such as a former `from-time`. */
-const hasSameVariables = (one: JsonObject, other: JsonObject): boolean =>
-  objects(field(one, "env")).length === objects(field(other, "env")).length;
 
 /** The kubelet evicts a pod whose emptyDirs and logs exceed its limits of ephemeral storage. So the spool gets only a share. */
 function spoolEnv(pod: JsonObject, resources: JsonObject): Record<string, string> {
@@ -75,13 +57,13 @@ function spoolEnv(pod: JsonObject, resources: JsonObject): Record<string, string
   return limits.length === 0 ? {} : { [ARCHIVER_ENV.spoolBytes]: String(Math.ceil(Math.max(...limits) * SPOOL_SHARE)) };
 }
 
+/** After SIGTERM the archiver works until its Redis has ended. */
 export function archiverSidecar(view: PodView): JsonObject {
   const { pod, settings, context, target } = view;
   const { config } = context;
   const identity = workloadIdentity(target.object);
   const resources = injectedResources(pod, config.archiverResources, settings.injectedResources, MIN_CPU_LIMIT);
   const env = { [ARCHIVER_ENV.namespace]: context.namespace, ...envOfSettings(settings), ...spoolEnv(pod, resources) };
-  const tls = settings.tlsSecret === undefined ? [] : [readOnly(INJECTED.tlsVolume, INJECTED.tlsMountPath)];
   return {
     name: ARCHIVER.container,
     image: config.archiverImage ?? "",
@@ -97,7 +79,7 @@ export function archiverSidecar(view: PodView): JsonObject {
     securityContext: bootSecurity(pod, config),
     volumeMounts: [
       { name: INJECTED.volume, mountPath: INJECTED.mountPath },
-      ...tls,
+      ...tlsMounts(view),
       ...secretsOf(settings).map(({ volume, path }) => readOnly(volume, path)),
       ...identity.mounts,
     ],

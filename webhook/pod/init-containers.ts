@@ -1,8 +1,7 @@
 /** Inserts the init containers of redis-ha before those of the user. */
 import { INJECTED } from "../../model/names.ts";
 import { at, covers, field, type JsonObject, named, objects } from "../json.ts";
-import { archiverSidecar, isArchiver } from "./archiver-container.ts";
-import { needsArchiver } from "./archiver-secrets.ts";
+import { isOptionalContainer, optionalContainersFor } from "./optional-containers.ts";
 import type { Patch } from "./patch.ts";
 import { makeRoom } from "./pod-resources.ts";
 import { injectedResources } from "./resources.ts";
@@ -46,10 +45,10 @@ function fitIntoPod(view: PodView, wanted: readonly JsonObject[], patch: Patch, 
   const listed = (key: string): JsonObject[] => objects(at(pod, "spec", key)).map(({ object }) => object);
   const [init, main] = [listed("initContainers"), listed("containers")];
   const own = init.filter((container) => !OURS.includes(field(container, "name")));
-  const ownMain = main.filter((container) => !isArchiver(container));
-  const archiver = needsArchiver(view.settings) ? [archiverSidecar(view)] : [];
+  const ownMain = main.filter((container) => !isOptionalContainer(container));
+  const optional = optionalContainersFor(view.settings).map(({ build }) => build(view));
   // In a reinvocation our containers are in the pod already, and a LimitRange or another webhook may have changed them.
-  const all = fresh ? { init: [...wanted, ...own], main: [...ownMain, ...archiver] } : { init, main };
+  const all = fresh ? { init: [...wanted, ...own], main: [...ownMain, ...optional] } : { init, main };
   makeRoom(pod, { init: own, main: ownMain }, all, patch, warnings);
 }
 

@@ -5,6 +5,7 @@
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, field, type JsonObject, objects, type StringMap } from "../json.ts";
+import { isAddedExporter } from "./exporter-container.ts";
 import { type PasswordPlace, passwordSource, passwordVariables, type ServerInPod } from "./password-source.ts";
 import { allOptions, startText } from "./plain-server.ts";
 import { isExporter } from "./server-container.ts";
@@ -24,7 +25,7 @@ export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, ro
   // warning already tells the user how to keep that password.
   if (ofServer.length > 0) return ofServer;
   return objects(at(pod, "spec", "containers"))
-    .filter(({ object }) => object !== server && isClient(object))
+    .filter(({ object }) => object !== server && isClient(object) && !isAddedExporter(object))
     .filter(({ object }) => !variablesOf(object).some((variable) => secretOf(variable) === secret || readsFile(variable)))
     .map(({ object }) => `container ${nameOf(object)} needs the password: set its REDIS_PASSWORD from the Secret ${secret}`);
 }

@@ -4,9 +4,10 @@
  */
 import { hash } from "node:crypto";
 import { ANNOTATION, INJECTED, LABEL, MARK } from "../../model/names.ts";
-import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import { asString, at, field } from "../json.ts";
 import { needsArchiver } from "./archiver-secrets.ts";
+import { needsExporter } from "./exporter-container.ts";
+import { optionalContainersFor } from "./optional-containers.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -60,7 +61,7 @@ function status(view: PodView): string {
   const containers = [
     INJECTED.bootContainer,
     ...(view.sidecar ? [INJECTED.sentinelContainer] : []),
-    ...(needsArchiver(view.settings) ? [ARCHIVER.container] : []),
+    ...optionalContainersFor(view.settings).map(({ name }) => name),
   ];
   return JSON.stringify({
     version: config.version,
@@ -76,9 +77,10 @@ function status(view: PodView): string {
  */
 function injectionHash({ settings, context }: PodView): string {
   // Leave out of the hash what does not affect this pod.
-  const { forbidden: _, archiverImage, archiverResources, ...config } = context.config;
+  const { forbidden: _, archiverImage, archiverResources, exporterImage, exporterResources, ...config } = context.config;
   const archiver = needsArchiver(settings) ? [archiverImage, archiverResources] : [];
-  return hash("sha256", JSON.stringify([settings, config, ...archiver])).slice(0, 12);
+  const exporter = needsExporter(settings) ? [exporterImage, exporterResources] : [];
+  return hash("sha256", JSON.stringify([settings, config, ...archiver, ...exporter])).slice(0, 12);
 }
 
 function existing(view: PodView, map: "labels" | "annotations"): unknown {

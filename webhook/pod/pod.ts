@@ -5,15 +5,17 @@
 
 import { parseSettings } from "../../model/settings/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
-import { checkArchiver, injectArchiver } from "./archiver-container.ts";
+import { checkArchiver } from "./archiver-container.ts";
 import { injectEvictableVolumes } from "./autoscaler.ts";
 import { checkPod } from "./check.ts";
+import { checkExporter } from "./exporter-container.ts";
 import { injectHostname } from "./hostname.ts";
 import { injectInitContainers, injectPullSecrets } from "./init-containers.ts";
 import { NO_MEMBER, removeMembership, runsToItsEnd } from "./job-pod.ts";
 import { checkPasswordSource, passwordWarnings } from "./known-password.ts";
 import { injectAnnotations, injectLabels } from "./labels.ts";
 import { optsIn } from "./opt-in.ts";
+import { injectOptionalContainers } from "./optional-containers.ts";
 import { type Operation, Patch } from "./patch.ts";
 import { injectClaim, injectOrdinalClaim, originalClaimOf } from "./pool.ts";
 import { injectPreStop, injectProbes, injectReadinessGate } from "./probes.ts";
@@ -56,6 +58,7 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
   if ("error" in target) errors.push(target.error);
   errors.push(...checkPod(pod, settings, "error" in target ? undefined : asString(field(target.object, "name"))));
   errors.push(...checkArchiver(pod, settings, context.config.archiverImage));
+  errors.push(...checkExporter(pod, settings));
   if (!("error" in target)) {
     errors.push(...checkPasswordSource({ pod, container: target.object }, settings));
     warnings.push(...passwordWarnings(pod, target.object, settings));
@@ -91,7 +94,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
     injectSentinelRole(view, patch, warnings);
   }
   removeStaleSecrets(view, patch);
-  injectArchiver(view, patch, warnings);
+  injectOptionalContainers(view, patch, warnings);
   injectEvictableVolumes(view, patch);
   return patch.operations;
 }

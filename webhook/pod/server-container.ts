@@ -4,6 +4,7 @@ import { ANNOTATION, SENTINEL_PORT } from "../../model/names.ts";
 import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
+import { isAddedExporter } from "./exporter-container.ts";
 
 export interface ChosenContainer {
   readonly index: number;
@@ -43,7 +44,9 @@ export function chooseContainer(pod: JsonObject, settings: GroupSettings): Chose
     return { error: `${ANNOTATION.container}: "${settings.container}" is not a container of this pod; use one of: ${names}` };
   }
 
-  const candidates = all.filter(({ object }) => ![...FOREIGN_SIDECARS, ARCHIVER.container].includes(nameOf(object)));
+  const candidates = all.filter(
+    ({ object }) => ![...FOREIGN_SIDECARS, ARCHIVER.container].includes(nameOf(object)) && !isAddedExporter(object),
+  );
   const typicalNames = settings.role === "sentinel" ? SENTINEL_NAMES : SERVER_NAMES;
   const byName = candidates.filter(({ object }) => typicalNames.includes(nameOf(object)));
   // Helm charts often prefix the container name with the release name, as in `shop-valkey`.

@@ -6,8 +6,8 @@
 import { INJECTED } from "../../model/names.ts";
 import { ARCHIVER_VOLUMES } from "../../model/settings/archive-settings.ts";
 import { at, field, objects } from "../json.ts";
-import { isArchiver } from "./archiver-container.ts";
 import { archiverVolumes } from "./archiver-secrets.ts";
+import { isOptionalContainer } from "./optional-containers.ts";
 import type { Patch } from "./patch.ts";
 import type { PodView } from "./view.ts";
 
@@ -23,11 +23,11 @@ export function removeStaleSecrets({ pod, settings, target, fresh }: PodView, pa
   const volumes = objects(at(pod, "spec", "volumes")).filter(({ object }) => stale.has(object.name));
   if (volumes.length === 0) return;
 
-  // Keep a volume if the user mounts it elsewhere. Ignore the mounts of the sentinel and the archiver, because
+  // Keep a volume if the user mounts it elsewhere. Ignore the mounts of the sentinel, the archiver and the exporter, because
   // these containers are replaced.
   const stillMounted = new Set<unknown>();
   for (const { object: container } of ["containers", "initContainers"].flatMap((key) => objects(at(pod, "spec", key)))) {
-    if (container.name === INJECTED.sentinelContainer || isArchiver(container)) continue;
+    if (container.name === INJECTED.sentinelContainer || isOptionalContainer(container)) continue;
     for (const { index, object: mount } of objects(field(container, "volumeMounts")).toReversed()) {
       const isInjected = container === target.object && stale.has(mount.name) && stale.get(mount.name) === mount.mountPath;
       if (isInjected) patch.remove(["spec", "containers", target.index, "volumeMounts", index]);

@@ -35,7 +35,7 @@ export const POD_INFO_MOUNT: JsonObject = { name: INJECTED.podInfoVolume, mountP
 /**
  * The volume with the TLS Secret. It lists each key, so that a missing key prevents the pod's start, with an Event that
  * names the key. Every Unix user may read the files, since the server's user depends on the image or the platform. Only
- * the Redis and sentinel containers mount the files.
+ * the Redis container and those of redis-ha mount the files.
  */
 const certificates = (secretName: string): JsonObject => ({
   name: INJECTED.tlsVolume,
@@ -73,9 +73,13 @@ export function injectVolumes(view: PodView, patch: Patch): void {
   }
 }
 
-function commonMounts({ settings }: PodView): JsonObject[] {
+export function tlsMounts({ settings }: PodView): JsonObject[] {
   const tls = { name: INJECTED.tlsVolume, mountPath: INJECTED.tlsMountPath, readOnly: true };
-  return [{ name: INJECTED.volume, mountPath: INJECTED.mountPath }, ...(settings.tlsSecret === undefined ? [] : [tls])];
+  return settings.tlsSecret === undefined ? [] : [tls];
+}
+
+function commonMounts(view: PodView): JsonObject[] {
+  return [{ name: INJECTED.volume, mountPath: INJECTED.mountPath }, ...tlsMounts(view)];
 }
 
 export function redisMounts(view: PodView): JsonObject[] {

@@ -4,6 +4,7 @@ import { adviceForWords } from "../../../model/advice/by-words.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { INJECTED } from "../../../model/names.ts";
+import { EXPORTER } from "../../../model/settings/exporter.ts";
 import type { Obstacle } from "../../../model/status/causes.ts";
 import { MIB } from "../../../model/status/pod-remarks.ts";
 
@@ -16,13 +17,22 @@ export function moreMemory({ memoryLimit }: PodFact): string {
 
 export const knownHelp = (words: string): string | undefined => adviceForWords(words)?.text;
 
+const IMAGE_FAULT = /ImagePull|ErrImage|InvalidImageName|BackOff|runAsNonRoot/;
+
+/** The usual advice would send the user to the pod template, which does not have this container. */
+function helpForExporter({ name, ofStatefulSet }: PodFact, namespace: string): string {
+  const help = ADVICE.removeOrRepairExporter().text;
+  return ofStatefulSet === true ? `${help}. ${ADVICE.replaceWaitingPod(namespace, name).text}` : help;
+}
+
 export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, namespace: string): string {
   const words = `${reason}: ${message}`;
   if (words.includes("OOMKilled")) {
-    if (container === INJECTED.sentinelContainer || container === INJECTED.bootContainer)
+    if (container === INJECTED.sentinelContainer || container === INJECTED.bootContainer || container === EXPORTER.container)
       return ADVICE.raiseInjectedMemory().text;
     return container === pod.kill?.container ? moreMemory(pod) : ADVICE.raiseContainerMemory().text;
   }
+  if (container === EXPORTER.container && IMAGE_FAULT.test(words)) return helpForExporter(pod, namespace);
   const found = knownHelp(words);
   if (found !== undefined) return found;
   if (reason === "ContainersNotReady") return ADVICE.inspectProbes(namespace, pod.name).text;

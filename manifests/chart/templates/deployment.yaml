@@ -106,6 +106,12 @@ spec:
             - name: REDIS_HA_ARCHIVER_IMAGE
               value: {{ print .Values.image.repository ":" (.Values.image.tag | default .Chart.AppVersion) | quote }}
             {{- end }}
+            {{- $exporterRepository := (.Values.exporterImage).repository | default "docker.io/oliver006/redis_exporter" }}
+            {{- $exporterImage := print $exporterRepository ":" ((.Values.exporterImage).tag | default "v1.88.0") }}
+            {{- if ne $exporterImage "docker.io/oliver006/redis_exporter:v1.88.0" }}
+            - name: REDIS_HA_EXPORTER_IMAGE
+              value: {{ $exporterImage | quote }}
+            {{- end }}
             {{- with .Values.bootImage.pullPolicy }}
             - name: REDIS_HA_BOOT_IMAGE_PULL_POLICY
               value: {{ . }}

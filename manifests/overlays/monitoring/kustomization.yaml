@@ -6,6 +6,7 @@ kind: Kustomization
 namespace: redis-ha-system
 resources:
   - pod-monitor.yaml
+  - exporter-pod-monitor.yaml
   - prometheus-rule.yaml
 configMapGenerator:
   # Grafana's sidecar loads dashboards from ConfigMaps with this label.

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { versions } from "node:process";
+import { EXPORTER } from "../../../model/settings/exporter.ts";
 import { cached } from "../build/artifact.ts";
 import { buildPause } from "../build/node-tools.ts";
 import { MINIO_IMAGE, makeMinioImage } from "../object-store.ts";
@@ -9,7 +10,7 @@ import { SOURCES } from "../paths.ts";
 import { PAUSE_IMAGE } from "../versions.ts";
 import { writeArchive } from "./archive.ts";
 import { makeBusyboxImage, makeHaproxyImage, makeNodeImage } from "./bases.ts";
-import { EXPORTER_IMAGE, makeExporterImage } from "./exporter.ts";
+import { EXPORTER_IMAGE, makeDefaultExporterImage, makeExporterImage } from "./exporter.ts";
 import { makeServerImage, type Server } from "./servers.ts";
 import { makeStandIn, STAND_INS, type StandIn, sourcesOf } from "./stand-ins.ts";
 
@@ -68,6 +69,11 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
   "haproxy-2.6": base("haproxy:2.6", ["haproxy:2.6-bookworm"], makeHaproxyImage, "from Debian bookworm (about 25 s)"),
   minio: { tags: [MINIO_IMAGE], what: `image ${MINIO_IMAGE} from conda-forge`, make: makeMinioImage },
   exporter: { tags: [EXPORTER_IMAGE], what: `stand-in for the image ${EXPORTER_IMAGE}`, make: makeExporterImage },
+  "default-exporter": {
+    tags: [EXPORTER.image],
+    what: `stand-in for the image ${EXPORTER.image}`,
+    make: makeDefaultExporterImage,
+  },
   busybox: base("busybox:1.35", ["busybox:latest"], makeBusyboxImage, "from Debian's busybox-static"),
 };
 

@@ -10,44 +10,66 @@ import { withLabels } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
 
+interface Relabeling {
+  readonly action?: string;
+  readonly sourceLabels: readonly string[];
+  readonly regex?: string;
+  readonly targetLabel?: string;
+}
+
 interface Endpoint {
   readonly port: string;
   readonly path?: string;
   readonly interval?: string;
   readonly honorLabels?: boolean;
-  readonly relabelings?: readonly { readonly sourceLabels: readonly string[]; readonly targetLabel: string }[];
+  readonly relabelings?: readonly Relabeling[];
+  readonly metricRelabelings?: readonly Relabeling[];
 }
 
 export interface PodMonitor {
   readonly name: string;
-  /** where it is applied; undefined: in every namespace */
+  /** where it finds pods; undefined: in every namespace */
   readonly namespace: string | undefined;
   readonly matchLabels: Readonly<Record<string, string>>;
   readonly endpoint: Endpoint;
+  /** 0: no limit */
+  readonly sampleLimit: number;
 }
 
 /** @throws if the PodMonitor has a field that this stand-in would ignore */
 export function readPodMonitor(file: string, namespace: string | undefined): PodMonitor {
   const { metadata, spec } = parse(readFileSync(file, "utf8"));
-  const { selector, podMetricsEndpoints, ...ofSpec } = spec;
+  const { selector, podMetricsEndpoints, namespaceSelector, sampleLimit = 0, ...ofSpec } = spec;
   const [endpoint, ...others] = podMetricsEndpoints as Endpoint[];
   if (endpoint === undefined || others.length > 0) throw new Error(`${file} must have one endpoint`);
-  const { port, path, interval, honorLabels, relabelings, ...ofEndpoint } = endpoint;
-  const ignored = Object.keys({ ...ofSpec, ...ofEndpoint });
+  const { port, path, interval, honorLabels, relabelings, metricRelabelings, ...ofEndpoint } = endpoint;
+  const { any: isEverywhere = false, ...ofNamespaces } = namespaceSelector ?? {};
+  const ignored = Object.keys({ ...ofSpec, ...ofNamespaces, ...ofEndpoint });
   if (ignored.length > 0) throw new Error(`${file}: the drill does not know the fields ${ignored.join(", ")}`);
-  return { name: metadata.name, namespace, matchLabels: selector.matchLabels, endpoint };
+  return {
+    name: metadata.name,
+    namespace: isEverywhere ? undefined : namespace,
+    matchLabels: selector.matchLabels,
+    endpoint,
+    sampleLimit,
+  };
 }
 
 /** The job in Prometheus' configuration, without the login to the API server. */
-export const scrapeJob = ({ name, endpoint }: PodMonitor, targetsFile: string): object => ({
+export const scrapeJob = ({ name, endpoint, sampleLimit }: PodMonitor, targetsFile: string): object => ({
   job_name: name,
   scheme: "https",
   honor_labels: endpoint.honorLabels ?? false,
   file_sd_configs: [{ files: [targetsFile], refresh_interval: "2s" }],
-  relabel_configs: (endpoint.relabelings ?? []).map(({ sourceLabels, targetLabel }) => ({
-    source_labels: sourceLabels,
-    target_label: targetLabel,
-  })),
+  relabel_configs: (endpoint.relabelings ?? []).map(relabelConfig),
+  metric_relabel_configs: (endpoint.metricRelabelings ?? []).map(relabelConfig),
+  sample_limit: sampleLimit,
+});
+
+const relabelConfig = ({ sourceLabels, targetLabel, ...others }: Relabeling): object => ({
+  ...others,
+  source_labels: sourceLabels,
+  target_label: targetLabel,
 });
 
 /** The content of the job's file of targets. */
@@ -63,6 +85,7 @@ export async function targetsOf(k8s: K8s, monitor: PodMonitor, apiServer: string
     ]);
     const own = {
       __metrics_path__: `${PATH.pods(namespace)}/${name}:${port}/proxy${monitor.endpoint.path ?? "/metrics"}`,
+      __meta_kubernetes_pod_container_name: container?.name,
       instance: `${status.podIP}:${port}`,
       job: `${namespace}/${monitor.name}`,
       namespace,

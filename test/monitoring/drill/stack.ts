@@ -40,6 +40,7 @@ export async function startMonitoring(k8s: K8s): Promise<Monitoring> {
   const folder = mkdtempSync(join(tmpdir(), "redis-ha-drill-"));
   const monitors = [
     readPodMonitor(join(dirname(RULE_FILE), "pod-monitor.yaml"), SYSTEM),
+    readPodMonitor(join(dirname(RULE_FILE), "exporter-pod-monitor.yaml"), SYSTEM),
     readPodMonitor(join(PROJECT, "manifests/exporter/pod-monitor.yaml"), undefined),
   ];
   const pager = await startPager();

@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import {
   DEFAULT_ARCHIVER_RESOURCES,
   DEFAULT_BOOT_RESOURCES,
+  DEFAULT_EXPORTER_RESOURCES,
   DEFAULT_SENTINEL_RESOURCES,
   injectConfig,
   injectOptions,
@@ -34,6 +35,8 @@ test("defaults", () => {
     sentinelResources: DEFAULT_SENTINEL_RESOURCES,
     archiverImage: "registry.invalid/redis-ha:1.2.3",
     archiverResources: DEFAULT_ARCHIVER_RESOURCES,
+    exporterImage: "docker.io/oliver006/redis_exporter:v1.88.0",
+    exporterResources: DEFAULT_EXPORTER_RESOURCES,
     sentinelUser: 999,
     forbidden: new Set(),
   });
