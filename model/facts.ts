@@ -283,6 +283,10 @@ export interface MasterRecord {
   readonly since: string;
   readonly reason: string;
   readonly replid?: string;
+  /** from the start of the change of master until this record; absent: the handlers did not see it start */
+  readonly tookMs?: number;
+  /** for people; set if the handlers only followed the sentinels, because such a change may get no timeline */
+  readonly cause?: string;
 }
 
 export interface ServiceFact {

@@ -22,6 +22,8 @@ export interface Memory extends CausesMemory, CopiesMemory {
         /** its replication offset at `seenAt` */
         readonly offset?: number;
         readonly seenAt: number;
+        /** when the master before it was lost; absent: this process saw no master before it */
+        readonly changeBeganAt?: number | undefined;
       }
     | undefined;
   /** whether the master with this run ID has ever needed a replica for a write, and since when it takes writes without one */

@@ -24,6 +24,8 @@ export interface RouteAction {
   readonly recordOnly: boolean;
   /** what to report when the Service has moved */
   readonly message?: string;
+  /** why the master has changed, for `redis-ha history` */
+  readonly cause?: string;
   /** the address of the old master, whose clients are disconnected after the Service has moved */
   readonly previous: Address | undefined;
   /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */

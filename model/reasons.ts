@@ -189,6 +189,15 @@ export const MASTER_CHANGED: ReadonlySet<Reason> = new Set<Reason>([
   REASON.HandedOver,
 ]);
 
+/** Upkeep after any restart of a pod. It gets no Event, which would bury those that matter in `kubectl describe`. */
+export const ROUTINE: ReadonlySet<string> = new Set<Reason>([
+  REASON.ReplicaAttached,
+  REASON.ReplicaConfigured,
+  REASON.ArchiveRecording,
+  REASON.SentinelSlotGiven,
+  REASON.SentinelGhostForgotten,
+]);
+
 /** The reason in a master record that is a claim: the first master is chosen but not confirmed yet. */
 export const CLAIM_REASON = REASON.WaitingForPods;
 

@@ -1,11 +1,11 @@
 /**
  * Reports an occurrence in three ways with the same reason: a Kubernetes Event on each object involved, a log line, and
- * a counter.
+ * a counter. Routine work gets no Event.
  */
 
 import type { EventRecorder } from "../kube/events.ts";
 import type { ObjectRef } from "../kube/types.ts";
-import { HALTED, MASTER_CHANGED, REASON, type Reason, WARNING } from "../model/reasons.ts";
+import { HALTED, MASTER_CHANGED, REASON, type Reason, ROUTINE, WARNING } from "../model/reasons.ts";
 import { short } from "../model/text/short.ts";
 import type { Logger } from "./log.ts";
 import type { Metrics } from "./metrics.ts";
@@ -56,6 +56,7 @@ export function createReporter(options: {
         ...(cluster === undefined ? {} : { cluster }),
       };
       log[levelOf(reason)](line, message);
+      if (ROUTINE.has(reason)) return;
       const type = WARNING.has(reason) ? "Warning" : "Normal";
       for (const object of involved) events?.record({ involved: object, reason, message, type });
     },

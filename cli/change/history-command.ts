@@ -11,6 +11,7 @@ import { askHandlers } from "../handlers.ts";
 import { masterServiceOf } from "../status/from-kubernetes.ts";
 import { groupObjects } from "../status/read.ts";
 import { stepLines } from "../status/render.ts";
+import { shownWord } from "../status/shown-word.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { type Colors, colorsFor, harmlessValue, milliseconds, print, progress, table } from "../terminal.ts";
 import { heldMs } from "./cost.ts";
@@ -66,15 +67,15 @@ export const storedTimelines = (service: Service | undefined): Timeline[] =>
   harmlessValue(unpackTimelines(service?.metadata?.annotations?.[MARK.timelines]));
 
 export function renderHistory(found: readonly Change[], colors: Colors, steps: boolean): string[] {
-  const rows = found.map(({ at, from, to, reason, timeline }) => [
+  const rows = found.map(({ at, from, to, reason, kind, cause, tookMs, timeline }) => [
     at,
-    timeline?.kind ?? "-",
+    shownWord(kind),
     `${from || "none"} → ${to || "none"}`,
     reason,
-    timeline === undefined ? "-" : milliseconds(timeline.steps.at(-1)?.ms ?? 0),
+    tookMs === undefined ? "unknown" : milliseconds(tookMs),
     timeline === undefined || heldMs(timeline) === undefined ? "-" : milliseconds(heldMs(timeline) ?? 0),
-    timeline?.outcome ?? "-",
-    timeline?.cause ?? "",
+    timeline?.outcome ?? "done",
+    cause,
   ]);
   const lines = table([["WHEN", "KIND", "MASTER", "REASON", "TOOK", "WRITE PAUSE", "OUTCOME", "CAUSE"].map(colors.dim), ...rows]);
   if (!steps) return lines;

@@ -5,7 +5,7 @@
 
 import type { MasterRecord } from "../../model/facts.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
-import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
+import { outlineOf, reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 
 export interface Change {
@@ -14,6 +14,10 @@ export interface Change {
   readonly from: string;
   readonly to: string;
   readonly reason: string;
+  readonly kind: string;
+  readonly cause: string;
+  /** undefined: an older release recorded the change, or the handlers did not see it start */
+  readonly tookMs: number | undefined;
   /** the handlers' timeline; undefined if only the master record is left */
   readonly timeline: Timeline | undefined;
 }
@@ -31,13 +35,27 @@ export function changes(timelines: readonly Timeline[], records: readonly Master
       from: timeline.from,
       to: timeline.to,
       reason: reasonOfChange(record?.reason ?? REASON.MasterRouted, timeline.kind),
+      kind: record?.reason === REASON.Restored ? outlineOf(record.reason).kind : timeline.kind,
+      // Older releases stored a bare reason as the cause of a change by Sentinel.
+      cause: outlineOf(timeline.cause).cause,
+      tookMs: timeline.steps.at(-1)?.ms ?? record?.tookMs,
       timeline,
     };
   });
-  const fromRecords = confirmed.flatMap((record, index): Change[] =>
-    used.has(record)
-      ? []
-      : [{ at: record.since, from: confirmed[index + 1]?.pod ?? "", to: record.pod, reason: record.reason, timeline: undefined }],
-  );
+  const fromRecords = confirmed.flatMap((record, index) => (used.has(record) ? [] : [fromRecord(record, confirmed[index + 1])]));
   return [...fromTimelines, ...fromRecords].sort((a, b) => (a.at < b.at ? 1 : -1));
+}
+
+function fromRecord({ since, pod, reason, cause, tookMs }: MasterRecord, before: MasterRecord | undefined): Change {
+  const outline = outlineOf(reason);
+  return {
+    at: since,
+    from: before?.pod ?? "",
+    to: pod,
+    reason,
+    kind: outline.kind,
+    cause: cause ?? outline.cause,
+    tookMs,
+    timeline: undefined,
+  };
 }

@@ -2,8 +2,8 @@
 import type { Announcement } from "../../model/servers/announcement.ts";
 
 const WAY = {
-  hello: "a new master is announced with a hello message",
-  commands: "a new master is announced with SENTINEL FAILOVER",
+  hello: "redis-ha announces a new master with Sentinel's own hello message",
+  commands: "redis-ha announces a new master with SENTINEL FAILOVER",
   sentinel: "Sentinel chooses a new master",
 } as const satisfies Record<Announcement["by"], string>;
 

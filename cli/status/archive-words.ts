@@ -23,9 +23,9 @@ const DOES = { waiting: "waits to record", base: "stores a base", streaming: "re
 const SOURCE = { archive: "the archive", from: "the source", file: "the file" } as const;
 
 const PHASE: Readonly<Record<Phase, string | undefined>> = {
-  unmonitor: "after failovers are suspended",
-  "stop-writes": "after writes are stopped",
-  flush: "after the last writes are archived",
+  unmonitor: "but first redis-ha suspends failovers",
+  "stop-writes": "but first redis-ha stops writes",
+  flush: "but first redis-ha archives the last writes",
   load: undefined,
   promote: "and now becomes the master",
 };

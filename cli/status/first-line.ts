@@ -4,6 +4,7 @@ import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { isAtRisk, survivalText } from "../../model/workloads/survival.ts";
 import type { Colors } from "../terminal.ts";
 import type { PrintedGroup } from "./printed.ts";
+import { shownWord } from "./shown-word.ts";
 
 export function firstLine(group: PrintedGroup, colors: Colors): string {
   const head = `${colors.bold(`${group.namespace}/${group.cluster}`)}  ${stateText(group, colors)}`;
@@ -25,5 +26,5 @@ function answersOf({ writes, survival, intended, stillServing }: PrintedGroup, c
 export function stateText({ state, intended }: PrintedGroup, colors: Colors): string {
   if (intended !== undefined) return intended.condition;
   if (state === "ok") return colors.green(state);
-  return state === "halted" || state === "masterless" ? colors.red(state) : colors.yellow(state);
+  return state === "halted" || state === "masterless" ? colors.red(state) : colors.yellow(shownWord(state));
 }

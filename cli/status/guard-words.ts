@@ -68,7 +68,7 @@ export function guardLines(pods: readonly PrintedPod[]): string[] {
   const paused = servers.flatMap(({ name, guard }) => (guard?.pauses ? [`${guard.pauses} in ${name}`] : []));
   if (servers.every(({ guard }) => guard === undefined)) return [];
   return [
-    `  guards     ${armed} of ${servers.length} are armed${paused.length === 0 ? "" : `; pauses: ${listed(paused)}`}`,
-    ...unarmedGuards(pods).map(({ pods, why }) => `             not in ${pods}: ${why}`),
+    `  guards     ${armed} of ${servers.length} are armed (ready to pause a master that is cut off)${paused.length === 0 ? "" : `; pauses: ${listed(paused)}`}`,
+    ...unarmedGuards(pods).map(({ pods, why }) => `             not armed in ${pods}: ${why}`),
   ];
 }

@@ -2,7 +2,7 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
-import { levelOf, REASON } from "../../model/reasons.ts";
+import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
 import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
 import { memoryText } from "../../model/status/pod-remarks.ts";
@@ -18,6 +18,7 @@ import { archiveText, restoreText } from "./archive-words.ts";
 import { firstLine, stateText } from "./first-line.ts";
 import { guardLines } from "./guard-words.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
+import { shownWord } from "./shown-word.ts";
 
 const NONE = "-";
 
@@ -78,29 +79,28 @@ function archiveCell({ archive, restore, seenAt }: PrintedGroup, colors: Colors)
   return isBehind(archive, seenAt) ? colors.yellow(text) : text;
 }
 
-/** Returns the detailed status of one group. */
-export function renderGroup(group: PrintedGroup, colors: Colors, now: number): string[] {
-  return [
-    firstLine(group, colors),
-    ...(group.intended === undefined ? [] : [`  progress ${group.intended.progress}`]),
+/** The status of one group: the verdict, the warnings, the master and the pods. `verbose` adds what needs no action. */
+export function renderGroup(group: PrintedGroup, colors: Colors, now: number, { verbose = false } = {}): string[] {
+  const progress = group.intended === undefined ? [] : [`  progress ${group.intended.progress}`];
+  const warnings = [...sourceLines(group, colors), ...problemLines(group, colors, verbose)];
+  const overview = [
     ...(group.work ?? []).map((work) => `  work     ${workText(work, duration)}`),
     ...masterLines(group, now),
-    ...versionLines(group.pods),
-    ...(group.intended === undefined ? (group.survival?.risks ?? []) : []).map((risk) => `  risk     ${riskText(risk)}`),
-    ...sourceLines(group, colors),
-    "",
-    ...podLines(group.pods, colors),
-    ...(group.sentinels === undefined || group.intended !== undefined
-      ? []
-      : [
-          "",
-          sentinelLine(group, colors),
-          ...announcementLines(group),
-          ...(keepsMasterless(group.restore) ? [] : guardLines(group.pods)),
-        ]),
-    ...(group.last === undefined ? [] : ["", ...renderTimeline(group.last, colors, now)]),
-    ...problemLines(group, colors),
+    ...versionLines(group.pods, verbose),
   ];
+  const lastChange = verbose && group.last !== undefined ? renderTimeline(group.last, colors, now) : [];
+  const sections = [warnings, overview, podLines(group.pods, colors), failoverLines(group, colors, verbose), lastChange];
+  const body = sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
+  return [firstLine(group, colors), ...progress, ...body];
+}
+
+/** What a failover depends on. Without `verbose`, only the number of sentinels, and only if some are missing. */
+function failoverLines(group: PrintedGroup, colors: Colors, verbose: boolean): string[] {
+  if (group.sentinels === undefined || group.intended !== undefined) return [];
+  const { answering, known, needed } = group.sentinels;
+  if (!verbose) return answering < Math.max(known, needed) ? [sentinelLine(group, colors)] : [];
+  const guards = keepsMasterless(group.restore) ? [] : guardLines(group.pods);
+  return [sentinelLine(group, colors), ...announcementLines(group), ...guards];
 }
 
 const riskText = ({ message, help }: Risk): string => withHelp(message, help);
@@ -125,10 +125,11 @@ function masterLines(group: PrintedGroup, now: number): string[] {
   ];
 }
 
-/** During an upgrade of the servers, says which pods run which version. */
-function versionLines(pods: readonly PrintedPod[]): string[] {
+/** During an upgrade of the servers, says which pods run which version. `verbose` also gives a version that all share. */
+function versionLines(pods: readonly PrintedPod[], verbose: boolean): string[] {
   const known = pods.filter(({ version }) => version !== undefined);
   const byVersion = [...Map.groupBy(known, ({ version }) => version)];
+  if (byVersion.length === 1 && !verbose) return [];
   const texts = byVersion.map(([version, same]) =>
     byVersion.length === 1 ? version : `${version} in ${listed(same.map(({ name }) => name))}`,
   );
@@ -154,7 +155,7 @@ function podLines(pods: readonly PrintedPod[], colors: Colors): string[] {
       `  ${pod.name}`,
       pod.role === "master" ? colors.bold(pod.role) : pod.role,
       pod.node ?? NONE,
-      pod.link === "up" || pod.link === "" ? pod.link || NONE : colors.yellow(pod.link),
+      pod.link === "up" || pod.link === "" ? pod.link || NONE : colors.yellow(shownWord(pod.link)),
       pod.offset === undefined ? NONE : String(pod.offset),
       pod.lagBytes === undefined ? NONE : bytes(pod.lagBytes),
       pod.keys === undefined ? NONE : String(pod.keys),
@@ -175,7 +176,7 @@ function podLines(pods: readonly PrintedPod[], colors: Colors): string[] {
     "SENTINEL",
     "IN SYNC",
     "MEMORY",
-    ...claimColumn("CLAIM"),
+    ...claimColumn("PVC"),
     "",
   ];
   return table([head.map(colors.dim), ...rows]);
@@ -195,7 +196,7 @@ export function renderTimeline(timeline: Timeline, colors: Colors, now: number):
   const { kind, startedAt, from, to, cause, outcome, steps } = timeline;
   const ago = duration(now - Date.parse(startedAt));
   return [
-    `  last change  ${colors.bold(kind)} ${from || "none"} → ${to || "none"}, ${ago} ago (${startedAt}), ${outcome}`,
+    `  last change  ${colors.bold(shownWord(kind))} ${from || "none"} → ${to || "none"}, ${ago} ago (${startedAt}), ${outcome}`,
     `    ${colors.dim("because")}  ${cause}`,
     ...stepLines(steps, colors),
   ];
@@ -205,23 +206,26 @@ export function stepLines(steps: Timeline["steps"], colors: Colors): string[] {
   return table(steps.map(({ step, ms }) => [`    ${colors.dim(step)}`, milliseconds(ms).padStart(10), meaningOf(step)]));
 }
 
-function problemLines(group: PrintedGroup, colors: Colors): string[] {
+function problemLines(group: PrintedGroup, colors: Colors, verbose: boolean): string[] {
   const saysProgress = (reason: string): boolean => group.intended !== undefined && reason === REASON.WaitingForPods;
+  const notices = group.notices.filter(
+    ({ reason, message }) =>
+      ![message, `${reason}: ${message}`].includes(group.halted ?? "") && reason !== REASON.Following && !saysProgress(reason),
+  );
+  const isInfo = (reason: string): boolean => levelOf(reason) === "info";
+  const isHarmless = (reason: string): boolean => ROUTINE.has(reason) || (group.intended !== undefined && isInfo(reason));
   const problems = [
     ...(group.halted === undefined ? [] : [{ reason: "halted", message: group.halted }]),
-    ...group.notices.filter(
-      ({ reason, message }) =>
-        ![message, `${reason}: ${message}`].includes(group.halted ?? "") && reason !== REASON.Following && !saysProgress(reason),
-    ),
+    ...notices.filter(({ reason }) => !isInfo(reason)),
+    ...notices.filter(({ reason }) => isInfo(reason) && (verbose || !ROUTINE.has(reason))),
   ];
+  const risks = group.intended === undefined ? (group.survival?.risks ?? []) : [];
   const next = nextStep(group);
-  const isHarmless = (reason: string): boolean =>
-    reason === REASON.ArchiveRecording || (group.intended !== undefined && levelOf(reason) === "info");
   const mark = (reason: string): string => (isHarmless(reason) ? " " : colors.red("!"));
   return [
-    ...(problems.length === 0 ? [] : [""]),
     ...problems.map(({ reason, message }) => `  ${mark(reason)} ${colors.bold(reason)}: ${message}`),
-    ...(next === undefined ? [] : ["", `  next: ${next}`]),
+    ...risks.map((risk) => `  risk     ${riskText(risk)}`),
+    ...(next === undefined ? [] : [`  next: ${next}`]),
   ];
 }
 

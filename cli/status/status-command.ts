@@ -12,6 +12,7 @@ import { renderGroup, renderList } from "./render.ts";
 
 interface Flags extends TargetFlags {
   watch?: boolean;
+  verbose?: boolean;
   json?: boolean;
 }
 
@@ -20,8 +21,9 @@ const CLEAR = "\u001b[H\u001b[2J";
 
 export function statusCommand(): Command {
   return withTarget(new Command("status").argument("[group]", GROUP_FORMS), true)
-    .description("show groups: master, replicas, lag, sentinels, the last change of master, and what to do")
+    .description("show whether groups take writes, their warnings with what to do, the master and the pods")
     .option("-w, --watch", "update every second until ^C")
+    .option("--verbose", "also the version, sentinels, guards and last change of master of each group")
     .option("--json", "print JSON")
     .action((group: string | undefined, flags: Flags) =>
       runCommand(async () => {
@@ -45,10 +47,11 @@ function render(groups: readonly PrintedGroup[], group: string | undefined, flag
   if (flags.json === true) return JSON.stringify(groups, null, 2);
   const colors = colorsFor();
   if (groups.length === 0) return nothing(target);
-  const only = groups[0];
-  const lines =
-    group !== undefined && only !== undefined ? renderGroup(only, colors, Date.now()) : renderList(groups, colors, Date.now());
-  return lines.map(visibleLine).join("\n");
+  const isList = group === undefined && flags.verbose !== true;
+  const blocks = isList
+    ? [renderList(groups, colors, Date.now())]
+    : groups.map((one) => renderGroup(one, colors, Date.now(), flags));
+  return blocks.map((lines) => lines.map(visibleLine).join("\n")).join("\n\n");
 }
 
 const nothing = ({ namespace }: Target): string =>
@@ -65,7 +68,7 @@ async function watch(target: Target, group: string | undefined, flags: Flags): P
   for (;;) {
     const groups = await read(target, group).catch((error: unknown) => (error instanceof Error ? error.message : String(error)));
     const text = typeof groups === "string" ? groups : render(groups, group, flags, target);
-    const compared = typeof groups === "string" ? groups : essential(groups);
+    const compared = typeof groups === "string" ? groups : essential(groups, flags);
     if (process.stdout.isTTY === true) {
       process.stdout.write(CLEAR);
       print(`${text}\n\n${new Date().toISOString()}, ^C ends`);
@@ -79,7 +82,7 @@ async function watch(target: Target, group: string | undefined, flags: Flags): P
 const PERCENT_STEP = 10;
 
 /** Renders the status without values that change constantly. `watch` compares this text to detect a change. */
-function essential(groups: readonly PrintedGroup[]): string {
+function essential(groups: readonly PrintedGroup[], flags: Flags): string {
   const stable = groups.map((group) => ({
     ...group,
     seenAt: 0,
@@ -96,7 +99,7 @@ function essential(groups: readonly PrintedGroup[]): string {
   return stable
     .flatMap((group) => [
       group.masterSince ?? "",
-      ...renderGroup({ ...group, masterSince: undefined, last: undefined }, PLAIN, 0),
+      ...renderGroup({ ...group, masterSince: undefined, last: undefined }, PLAIN, 0, flags),
     ])
     .join("\n");
 }

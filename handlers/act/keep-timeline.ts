@@ -48,6 +48,10 @@ export class Stopwatch {
     return ms;
   }
 
+  get elapsedMs(): number {
+    return Math.round(performance.now() - this.#start);
+  }
+
   /** The steps with their ms since the start, such as `voted 2, promoted 3, agreed 9 ms`. */
   text(): string {
     return `${this.timeline.steps.map(({ step, ms }) => `${step} ${ms}`).join(", ")} ms`;

@@ -146,7 +146,10 @@ interface Promoted {
 
 async function finish(context: ActContext, action: PromoteAction, promoted: Promoted): Promise<ActResult> {
   const { member, replid, epoch, stopwatch } = promoted;
-  const routed = await writeRoute(context, member.pod, epoch, action.reason, replid, action.ends);
+  const routed = await writeRoute(context, member.pod, epoch, action.reason, replid, {
+    ends: action.ends,
+    tookMs: stopwatch.elapsedMs,
+  });
   // Stop if the Service already has a higher epoch. Usually a newer leader has promoted another server.
   if (routed.outcome === "refused") return routed;
   stopwatch.mark("patched");

@@ -47,6 +47,18 @@ function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact
   return !facts.members.some(({ pod }) => pod.name === asked && pod.uid !== master.uid);
 }
 
+interface ChangeDetails {
+  /** the restore that ends with this change */
+  readonly ends?: Restoration | undefined;
+  readonly cause?: string | undefined;
+  readonly tookMs?: number | undefined;
+}
+
+const forHistory = ({ cause, tookMs }: ChangeDetails): Pick<MasterRecord, "cause" | "tookMs"> => ({
+  ...(cause === undefined ? {} : { cause }),
+  ...(tookMs === undefined ? {} : { tookMs }),
+});
+
 /**
  * Points the master Service to `pod` and writes the master record. Returns `refused` if another pod was recorded with a
  * higher epoch meanwhile.
@@ -57,18 +69,19 @@ export async function writeRoute(
   epoch: number,
   reason: Reason,
   replid: string,
-  ends?: Restoration,
+  details: ChangeDetails = {},
 ): Promise<ActResult> {
   const tries = new Tries<Service>();
-  return await patchUntilTaken(context, tries, { pod, epoch, reason, replid }, ends).finally(() => tries.stop());
+  return await patchUntilTaken(context, tries, { pod, epoch, reason, replid }, details).finally(() => tries.stop());
 }
 
 async function patchUntilTaken(
   { kube, group, facts, learnService, say }: ActContext,
   tries: Tries<Service>,
   { pod, epoch, reason, replid }: Pick<RouteAction, "pod" | "epoch" | "reason" | "replid">,
-  ends: Restoration | undefined,
+  details: ChangeDetails,
 ): Promise<ActResult> {
+  const { ends } = details;
   let service: ServiceFact | undefined = facts.masterService;
   if (service === undefined) return refused("the master Service does not exist yet");
   const path = PATH.services(group.namespace, service.name);
@@ -96,8 +109,8 @@ async function patchUntilTaken(
     // chosen as first master), this patch makes it the first real record.
     const same = ends === undefined && before !== undefined && before.uid === pod.uid && !isClaim(before);
     const first = ends === undefined && before?.uid === pod.uid && !same;
-    const [why, since] = same ? [before.reason, before.since] : [first ? REASON.Bootstrapped : reason, began];
-    const record = masterRecordOf(pod, epoch, why, replid, since);
+    const change = same ? before : { ...details, reason: first ? REASON.Bootstrapped : reason, since: began };
+    const record = { ...masterRecordOf(pod, epoch, change.reason, replid, change.since), ...forHistory(change) };
     const history =
       before === undefined || before.uid === pod.uid ? service.history : [before, ...service.history].slice(0, HISTORY_LENGTH);
     const patch = {
@@ -161,9 +174,11 @@ function isRouted(service: ServiceFact, group: GroupId, pod: PodFact, epoch: num
 
 /** Points the master Service to the new master, then disconnects the old master's clients in the background. */
 export async function route(context: ActContext, action: RouteAction): Promise<ActResult> {
-  const { pod, epoch, reason, replid, previous, since } = action;
-  const stopwatch = new Stopwatch("sentinel", reason, previous === undefined ? "" : nameAt(context.facts, previous), since);
-  const result = await writeRoute(context, pod, epoch, reason, replid);
+  const { pod, epoch, reason, replid, previous, since, cause } = action;
+  const from = previous === undefined ? "" : nameAt(context.facts, previous);
+  const stopwatch = new Stopwatch("sentinel", cause ?? reason, from, since);
+  const tookMs = since === undefined ? undefined : stopwatch.elapsedMs;
+  const result = await writeRoute(context, pod, epoch, reason, replid, { cause, tookMs });
   if (result.outcome === "done" && action.message !== undefined) context.say(reason, action.message);
   if (result.outcome === "done" && previous !== undefined) {
     stopwatch.mark("patched");

@@ -134,7 +134,9 @@ async function moveClients(
 
   // 4. Move the Service. If the patch fails, the policy `route` tries again.
   const patch =
-    record === undefined ? Promise.resolve(DONE) : writeRoute(context, record.pod, record.epoch, record.reason, replid);
+    record === undefined
+      ? Promise.resolve(DONE)
+      : writeRoute(context, record.pod, record.epoch, record.reason, replid, { tookMs: stopwatch.elapsedMs });
   const moved = patch.then(async ({ outcome }) => {
     if (record !== undefined) stopwatch.mark("patched");
     const limits = record === undefined ? ROUTING.unwatched : {};

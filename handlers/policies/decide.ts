@@ -24,6 +24,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       lostAt: memory.lostAt ?? facts.at,
       ableToChoose: ableToChooseNow(facts, memory),
     };
+  const hasChanged = memory.master !== undefined && memory.master.uid !== found.member.pod.uid;
   return {
     ...memory,
     leadingSince,
@@ -39,6 +40,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       replid: found.redis.replid,
       offset: found.redis.offset,
       seenAt: facts.at,
+      changeBeganAt: hasChanged ? (memory.lostAt ?? facts.at) : memory.master?.changeBeganAt,
     },
   };
 }

@@ -129,10 +129,12 @@ const NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 const ID = /^[\w.:-]{0,253}$/;
 /** Reasons are checked by pattern, not against a list, because a newer version of redis-ha may add reasons. */
 const REASON_WORD = /^[A-Z][A-Za-z]{0,63}$/;
+/** Words, and the names and addresses of pods. */
+const CAUSE = /^[\w .,:()-]{1,240}$/;
 
 /**
  * Reads a master record. Returns undefined if a required field is missing or malformed, for example after a manual
- * edit. A malformed `volume` or `replid` is left out.
+ * edit. A malformed optional field is left out.
  */
 export function asRecord(value: unknown): MasterRecord | undefined {
   if (typeof value !== "object" || value === null) return undefined;
@@ -150,6 +152,8 @@ export function asRecord(value: unknown): MasterRecord | undefined {
   const volume = text("volume", NAME);
   const replid = text("replid", ID);
   const owner = text("owner", ID);
+  const cause = text("cause", CAUSE);
+  const tookMs = field("tookMs");
   return {
     pod,
     uid,
@@ -161,6 +165,8 @@ export function asRecord(value: unknown): MasterRecord | undefined {
     ...(volume === undefined ? {} : { volume }),
     ...(owner === undefined ? {} : { owner }),
     ...(replid === undefined ? {} : { replid }),
+    ...(cause === undefined ? {} : { cause }),
+    ...(typeof tookMs === "number" && Number.isSafeInteger(tookMs) && tookMs >= 0 ? { tookMs } : {}),
   };
 }
 

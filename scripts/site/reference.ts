@@ -8,7 +8,7 @@ import { globalOptions } from "../../cli/global-flags.ts";
 import { createProgram } from "../../cli/program.ts";
 import { userCommands } from "../../cli/user-commands.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
-import { levelOf, REASON } from "../../model/reasons.ts";
+import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
 import { registerAgentMetrics } from "../../node-agent/metrics.ts";
 import { createMetrics } from "../../report/metrics.ts";
 import { registerWebhookMetrics } from "../../webhook/metrics.ts";
@@ -72,13 +72,13 @@ function metrics(): string {
 function reasons(): string {
   return page(
     "Reasons",
-    "A reason is the same word in an Event, the log, `redis_ha_events_total` and `redis-ha status`. Routine steps are only logged.\n" +
+    "A reason is the same word in an Event, the log, `redis_ha_events_total` and `redis-ha status`. Routine work makes no Event.\n" +
       "The [runbooks](../runbooks.md) say what to do about each warning and halt.",
     table(
       ["reason", "level", "meaning"],
       Object.values(REASON)
         .sort()
-        .map((reason) => [code(reason), levelOf(reason), MEANING[reason]]),
+        .map((reason) => [code(reason), ROUTINE.has(reason) ? "routine" : levelOf(reason), MEANING[reason]]),
     ),
   );
 }

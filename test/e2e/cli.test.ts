@@ -64,10 +64,13 @@ test("status, explain, doctor, switchover, history, cli, logs and report of a re
   // Retry, because `status` shows the handlers' view, which can lag behind the real state.
   await waitUntil("status to be ok", VIEW_MS, async () => {
     const status = await cli("status", name);
-    expect(status.stdout).toMatch(new RegExp(`^${name}  ok  .*survive.*\\n  master   ${master} since `));
+    expect(status.stdout).toMatch(new RegExp(`^${name}  ok  .*survive`));
+    expect(status.stdout).toContain(`\n  master   ${master} since `);
     expect(status.stdout).toContain(`cache-master → ${master}`);
-    expect(status.stdout).toMatch(/version {2}redis 7\.\d+\.\d+\n/);
-    expect(status.stdout).toContain("3 of 3 answer, 2 are needed");
+    expect(status.stdout).not.toMatch(/^ {2}(version|sentinels|promotion|guards|last change) /m);
+    const verbose = await cli("status", name, "--verbose");
+    expect(verbose.stdout).toMatch(/version {2}redis 7\.\d+\.\d+\n/);
+    expect(verbose.stdout).toContain("3 of 3 answer, 2 are needed");
   });
   const seen = await waitUntil("the roles", VIEW_MS, async () => {
     const [found] = JSON.parse((await cli("status", name, "--json")).stdout) as { pods: { name: string; role: string }[] }[];
@@ -110,7 +113,7 @@ test("status, explain, doctor, switchover, history, cli, logs and report of a re
   expect((await space.client.verify(await group.throughService())).missing).toBe(0);
 
   const history = await cli("history", name, "--steps");
-  expect(history.stdout).toMatch(new RegExp(`handover +${master} → ${target}`));
+  expect(history.stdout).toMatch(new RegExp(`switchover +${master} → ${target}`));
   expect(history.stdout).toMatch(/promoted\S* +[\d.]+ m?s/);
   const refused = await cli("switchover", name, "--to", target, "--yes");
   expect(refused.code).toBe(EXIT.refused);

@@ -32,7 +32,8 @@ async function cutOffMaster(group: Group): Promise<void> {
   const { k8s, namespace } = group;
   await untilSettled(group, THREE);
   await untilArmed(group);
-  const status = async (): Promise<string> => (await commandLine(ownCluster()).run("status", `${namespace}/cache`)).stdout;
+  const status = async (): Promise<string> =>
+    (await commandLine(ownCluster()).run("status", `${namespace}/cache`, "--verbose")).stdout;
   await waitUntil("armed guards in the status", WHOLE_MS, async () => expect(await status()).toContain("3 of 3 are armed"));
 
   const { name } = await group.master();

@@ -3,6 +3,7 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, masterServiceName } from "../../model/names.ts";
 import { WARNING_LENGTH } from "../config.ts";
+import { asObject, field, type JsonObject } from "../json.ts";
 import type { Adoption } from "./adoption.ts";
 import type { AdoptionWay } from "./adoption-table.ts";
 import type { RollOutPlan } from "./roll-out.ts";
@@ -14,9 +15,6 @@ const WAYS: Readonly<Record<AdoptionWay, string>> = {
   restart: "The server restarts on its volume",
   "start-empty": "The group starts without the data in memory",
 };
-
-/** A longer value, such as the name of a Secret, is left out, so that the line keeps its command. */
-const LONGEST_VALUE = 40;
 
 /** The first line, or two if `kubectl` would cut one off. */
 export function whatWillHappen(
@@ -46,18 +44,30 @@ function namesOfStatefulSet({ workload, settings, oldReplicas }: WorkloadChange,
   return `Its Services and the pod's DNS name will lead to the master: ${service} at once, headless names when DNS caches expire`;
 }
 
-/** The last line. Each field that the webhook overrides is named, because no setting may change silently. */
+/** The last line, or several if `kubectl` would cut one off. Each value that the webhook sets is given, because no setting may change silently. */
 export function howToFollow(
   { workload, settings }: WorkloadChange,
   adoption: Adoption,
   plan: RollOutPlan,
   namespace: string,
-): string {
+): string[] {
   const changes = Object.entries(adoption.settings)
     .filter(([key]) => key !== ANNOTATION.adoption)
-    .map(([key, value]) => (value.length > LONGEST_VALUE ? key : `${key}=${value}`));
+    .map(([key, value]) => `${key}=${value}`);
   if (plan.replicas !== workload.replicas) changes.push(`spec.replicas=${plan.replicas}${plan.growth ? " for now" : ""}`);
-  if (plan.strategy !== undefined) changes.push(workload.kind === "StatefulSet" ? "spec.updateStrategy" : "spec.strategy");
+  const strategyField = workload.kind === "StatefulSet" ? "spec.updateStrategy" : "spec.strategy";
+  if (plan.strategy !== undefined) changes.push(`${strategyField}=${strategyText(plan.strategy)}`);
   const follow = ADVICE.watchAdoption({ namespace, cluster: settings.cluster }).text;
-  return changes.length === 0 ? follow : `redis-ha sets ${changes.join(", ")}. ${follow}`;
+  if (changes.length === 0) return [follow];
+  const all = `redis-ha sets ${changes.join(", ")}`;
+  const asOne = `${all}. ${follow}`;
+  if (asOne.length <= WARNING_LENGTH) return [asOne];
+  return all.length <= WARNING_LENGTH ? [all, follow] : [...changes.map((change) => `redis-ha sets ${change}`), follow];
+}
+
+/** Such as `RollingUpdate (maxSurge 1, maxUnavailable 0)`. */
+function strategyText(strategy: JsonObject): string {
+  const type = String(field(strategy, "type"));
+  const limits = Object.entries(asObject(field(strategy, "rollingUpdate")) ?? {}).map(([name, value]) => `${name} ${value}`);
+  return limits.length === 0 ? type : `${type} (${limits.join(", ")})`;
 }

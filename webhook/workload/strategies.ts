@@ -30,7 +30,8 @@ export const NEW_POD_FIRST: RequiredStrategy = {
   name: "new pod first",
   isMetBy: ({ strategy }, replicas) => !endsAllPods(strategy, replicas),
   value: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
-  warning: "spec.strategy: redis-ha sets RollingUpdate with maxUnavailable 0, so that the old pod stays until it is copied",
+  warning:
+    "spec.strategy: redis-ha sets RollingUpdate with maxSurge 1 and maxUnavailable 0, so that the old pod stays until a new one has its data",
 };
 
 /** Also takes back ONE_BY_ONE from a group that has shrunk, where it would leave too few pods for a failover. */
@@ -71,5 +72,5 @@ export const ALL_PODS_IN_TURN: RequiredStrategy = {
   name: "all pods, one at a time",
   isMetBy: ({ updateStrategy }) => updateStrategy === "one-at-a-time",
   value: { type: "RollingUpdate", rollingUpdate: { partition: 0 } },
-  warning: "spec.updateStrategy: redis-ha sets RollingUpdate of all pods, one at a time",
+  warning: "spec.updateStrategy: redis-ha sets RollingUpdate with partition 0, so that all pods are replaced, one at a time",
 };

@@ -62,7 +62,7 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
     ...ofChange.warnings,
     ...ofObject.warnings.filter((warning) => !stored.warnings.includes(warning)),
     ...(errors.length > 0 ? [HAS_OLD_ERRORS] : []),
-    ...(isAdoption ? [howToFollow(change, adoption, plan, context.namespace)] : []),
+    ...(isAdoption ? howToFollow(change, adoption, plan, context.namespace) : []),
   ];
   // The API server itself refuses a workload without a pod template.
   if (!workload.has.template) return { operations: [], warnings, errors: [], auditAnnotations };

@@ -136,7 +136,19 @@ function electedBySentinel({ facts, found, memory }: Context): Step | undefined 
     return {
       actions: routed
         ? []
-        : [{ kind: "route", pod, epoch, reason, replid, recordOnly: false, previous: found.address, ...since(memory) }],
+        : [
+            {
+              kind: "route",
+              pod,
+              epoch,
+              reason,
+              replid,
+              recordOnly: false,
+              previous: found.address,
+              cause: message,
+              ...since(memory),
+            },
+          ],
       state: "masterless",
       stop: true,
     };

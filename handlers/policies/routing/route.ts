@@ -5,10 +5,11 @@
  */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
+import type { MemberFact, PodFact } from "../../../model/facts.ts";
 import { memberAt, nameOf, sameAddress } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { LABEL } from "../../../model/names.ts";
-import type { Notice } from "../../../model/plan.ts";
+import type { Notice, RouteAction } from "../../../model/plan.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { ROUTING } from "../../../model/timing.ts";
 import { whyNotRouted } from "../../model/master-selector.ts";
@@ -36,6 +37,21 @@ function nextMove({ facts, found, memory }: Context): Memory["moved"] {
   if (last.version === version) return last;
   if (last.count >= AT_ONCE && facts.at - last.at < ROUTING.repairEveryMs) return undefined;
   return { uid, epoch, version, count: last.count + 1, at: facts.at };
+}
+
+function fateOf(oldMaster: MemberFact | undefined): string {
+  if (oldMaster === undefined || oldMaster.pod.terminating || oldMaster.pod.orphan) return "was deleted";
+  return oldMaster.redis?.state === "up" ? "lost its role" : "stopped answering";
+}
+
+/** The cause and the start of the change, if `master` replaces the recorded master. */
+function changeOfMaster({ facts, memory }: Context, master: PodFact): Pick<RouteAction, "cause" | "since"> {
+  const record = facts.masterService?.record;
+  if (record === undefined || record.uid === master.uid) return {};
+  const oldMaster = facts.members.find(({ pod }) => pod.uid === record.uid);
+  const cause = `master ${record.pod} ${fateOf(oldMaster)}, and the sentinels named ${master.name} as the new master`;
+  const since = memory.master?.changeBeganAt;
+  return since === undefined ? { cause } : { cause, since };
 }
 
 /**
@@ -87,6 +103,7 @@ export const route: Policy = (context): Step => {
         recordOnly: routed,
         ...(routed || repaired ? {} : { message }),
         previous: routed ? undefined : old,
+        ...changeOfMaster(context, pod),
       },
     ],
     notices,

@@ -161,13 +161,20 @@ describe("history", () => {
     expect(changes([], [record("b", "2026-01-01T03:00:00.500Z", "MasterRouted")])[0]?.reason).toBe("MasterRouted");
   });
 
+  test("a failover after minutes without a master is one row", () => {
+    const steps = [{ step: "patched", ms: 300_000 }];
+    const timeline = { ...handover("2026-01-01T03:00:00Z", "a", "b"), kind: "failover", steps } as const;
+    const found = changes([timeline], [record("b", "2026-01-01T03:05:00Z", "FailedOver")]);
+    expect(found).toMatchObject([{ reason: "FailedOver", tookMs: 300_000 }]);
+  });
+
   test("shows how long writes were paused, and the steps on request", () => {
     const found = changes([handover("2026-01-01T03:00:00Z", "a", "b")], records);
     expect(renderHistory(found, PLAIN, false).join("\n")).toMatchInlineSnapshot(`
-      "WHEN                  KIND      MASTER    REASON        TOOK    WRITE PAUSE  OUTCOME  CAUSE
-      2026-01-01T03:00:00Z  handover  a → b     HandedOver    260 ms  250 ms       done     a user requested a hand-over
-      2026-01-01T02:00:00Z  -         b → a     FailedOver    -       -            -
-      2026-01-01T01:00:00Z  -         none → b  Bootstrapped  -       -            -"
+      "WHEN                  KIND        MASTER    REASON        TOOK     WRITE PAUSE  OUTCOME  CAUSE
+      2026-01-01T03:00:00Z  switchover  a → b     HandedOver    260 ms   250 ms       done     a user requested a hand-over
+      2026-01-01T02:00:00Z  failover    b → a     FailedOver    unknown  -            done     the master was lost
+      2026-01-01T01:00:00Z  bootstrap   none → b  Bootstrapped  unknown  -            done     the group started"
     `);
     expect(renderHistory(found, PLAIN, true).join("\n")).toContain("patched");
   });

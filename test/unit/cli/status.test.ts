@@ -51,11 +51,31 @@ function served(situation: Situation | undefined, timelines: Timeline[] = [], ha
 const statusOf = (...of: Parameters<typeof served>): PrintedGroup =>
   printedGroup(served(...of), { pods: [], services: [] }, START);
 
-const text = (status: PrintedGroup): string => renderGroup(status, PLAIN, START + 60_000).join("\n");
+const text = (status: PrintedGroup, options = { verbose: false }): string =>
+  renderGroup(status, PLAIN, START + 60_000, options).join("\n");
 
 describe("from the handlers' view", () => {
-  test("a whole group: master, since when and why, lag, sentinels, last change with its steps", () => {
+  test("a healthy group: only the verdict, the master and the pods", () => {
     expect(text(statusOf(HEALTHY, [TIMELINE]))).toMatchInlineSnapshot(`
+      "shop/cache  ok  takes writes
+        master   a since 2025-12-31T23:59:00.000Z (2 min, MasterRouted)
+        Service  cache-master → a
+
+        POD  ROLE     NODE    LINK  OFFSET  LAG    KEYS  SENTINEL  IN SYNC  MEMORY
+        a    master   node-1  -     1000    -      100   ok        -        -
+        b    replica  node-1  up    1000    0 B    100   ok        -        -
+        c    replica  node-1  up    900     100 B  100   ok        -        -"
+    `);
+  });
+
+  test("warnings and the next step come before the master, and missing sentinels are counted", () => {
+    const status = statusOf({ ...HEALTHY, sentinels: { a: "a 7", b: "timeout for=5s", c: "timeout for=5s" } });
+    expect(text(status)).toMatch(/^shop.*\n {2}! QuorumLost.*\n {2}next: .*\n\n {2}master /);
+    expect(text(status)).toContain("sentinels  1 of 3 answer");
+  });
+
+  test("--verbose adds the version, the sentinels, and the last change with its steps", () => {
+    expect(text(statusOf(HEALTHY, [TIMELINE]), { verbose: true })).toMatchInlineSnapshot(`
       "shop/cache  ok  takes writes
         master   a since 2025-12-31T23:59:00.000Z (2 min, MasterRouted)
         Service  cache-master → a
@@ -68,7 +88,7 @@ describe("from the handlers' view", () => {
 
         sentinels  3 of 3 answer, 2 are needed to elect a master
 
-        last change  handover b → a, 60 s ago (2026-01-01T00:00:00.000Z), done
+        last change  switchover b → a, 60 s ago (2026-01-01T00:00:00.000Z), done
           because  a user requested a hand-over
           paused      1.5 ms  writes are paused
           routed      1.25 s  new connections lead to the new master"
@@ -251,5 +271,8 @@ describe("from Kubernetes objects alone", () => {
 
 test("an archive that records is not marked as a problem", () => {
   const notices = (["ArchiveRecording", "ArchiveGap"] as const).map((reason) => ({ reason, message: "text" }));
-  expect(text({ ...statusOf(HEALTHY), notices })).toContain("\n    ArchiveRecording: text\n  ! ArchiveGap: text");
+  expect(text({ ...statusOf(HEALTHY), notices }, { verbose: true })).toContain(
+    "\n  ! ArchiveGap: text\n    ArchiveRecording: text",
+  );
+  expect(text({ ...statusOf(HEALTHY), notices })).not.toContain("ArchiveRecording");
 });

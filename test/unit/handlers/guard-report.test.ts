@@ -49,7 +49,7 @@ async function observe(...rounds: GroupFacts[]) {
   return {
     events: views.map(({ plan }) => plan.notices.find(({ reason }) => reason === REASON.GuardPaused)?.message.split(",")[0]),
     metric: (name: string) => new RegExp(`^${name}\\{.*\\} (\\S+)$`, "m").exec(metrics)?.[1],
-    status: groups.flatMap((group) => renderGroup(group, PLAIN, START)).join("\n"),
+    status: groups.flatMap((group) => renderGroup(group, PLAIN, START, { verbose: true })).join("\n"),
     findings: guards({ groups, pods: [] } as Partial<Facts> as Facts),
   };
 }
@@ -68,7 +68,7 @@ test("each pause is reported once and counted, also one that happened while the 
     "the guard paused the writes of a (pauses 2 to 3 of this server)",
   ]);
   expect(metric("redis_ha_guard_pauses_total")).toBe("3");
-  expect(status).toContain("1 of 3 are armed; pauses: 3 in a");
+  expect(status).toMatch(/1 of 3 are armed .*; pauses: 3 in a/);
 });
 
 test("new handlers do not repeat old pauses, and a restarted server counts from 0", async () => {
@@ -87,7 +87,7 @@ test("armed guards need no word of doctor", async () => {
 test("status and doctor say why a guard is not armed", async () => {
   const alone = "guard=unconnected peers=1/2 pauses=0";
   const { status, findings, metric } = await observe(factsOf({ a: alone, b: alone, c: armed(0) }));
-  expect(status).toMatch(/1 of 3 are armed\n +not in a(,| and) b: it is connected to 1 of 2 other guards/);
+  expect(status).toMatch(/1 of 3 are armed .*\n +not armed in a(,| and) b: it is connected to 1 of 2 other guards/);
   expect(findings).toEqual([expect.objectContaining({ level: "hint", mend: expect.stringContaining("port 26378") })]);
   expect(metric("redis_ha_group_guard_armed")).toBe("0");
 });
@@ -103,7 +103,7 @@ test("a guard that the annotations switch off", async () => {
     ...one,
     pod: { ...one.pod, settings: { ...one.pod.settings, guard: "disabled" as const } },
   }));
-  expect((await observe({ ...facts, members })).status).toMatch(/0 of 3 are armed\n.*switches it off/);
+  expect((await observe({ ...facts, members })).status).toMatch(/0 of 3 are armed .*\n.*switches it off/);
 });
 
 test.each(["", "guard=new-word peers=2/2 pauses=1", "guard=armed peers=2/2 pauses=99999999999999999999"])(

@@ -2,16 +2,20 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
+import { changes } from "../../../cli/change/history.ts";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { masterRecordOf, route, writeRoute } from "../../../handlers/act/route-service.ts";
 import { selectorPatch } from "../../../handlers/model/master-selector.ts";
-import { HISTORY_LENGTH, serviceFact } from "../../../handlers/service/service-fact.ts";
+import { decide } from "../../../handlers/policies/decide.ts";
+import { asRecord, HISTORY_LENGTH, serviceFact } from "../../../handlers/service/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
+import { steadyNow } from "../../../model/clock.ts";
 import type { MasterRecord, PodFact } from "../../../model/facts.ts";
+import { freshMemory } from "../../../model/memory.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
-import { expand } from "../../scenarios/expand.ts";
+import { expand, type Situation } from "../../scenarios/expand.ts";
 
 const facts = expand({ redis: { a: "replica b 1000", b: "master 1000" }, pods: { b: "volume=data-b" } });
 const pod = (name: string): PodFact => {
@@ -291,4 +295,38 @@ test("MasterRouted is reported only when the Service has moved", async () => {
   expect(reports).toEqual([]);
   await route(listening(api, reports), action);
   expect(reports).toEqual(["MasterRouted: moved"]);
+});
+
+test("a failover by Sentinel has its cause and duration in the history, also if the leader did not move the Service", async () => {
+  const service = { selects: "a", record: "a epoch 7" };
+  const rounds: Situation[] = [
+    { at: "0s", redis: { a: "master 1000", b: "replica a 1000" }, sentinels: { a: "a 7", b: "a 7", c: "a 7" } },
+    { at: "1s", redis: { a: "refused", b: "replica a 1000 down=1s" }, sentinels: { a: "a 7", b: "a 7", c: "a 7" } },
+    { at: "17s", redis: { b: "master 1000" }, sentinels: { b: "b 8", c: "b 8" } },
+  ];
+  let memory = freshMemory(facts.at);
+  const actions = rounds.flatMap((round) => {
+    const plan = decide({ ...expand({ ...round, service }), leading: false }, memory);
+    memory = plan.memory;
+    return plan.actions;
+  });
+  const action = actions.findLast((one) => one.kind === "route");
+  if (action === undefined) throw new Error("the Service is not moved");
+  expect(action.since).toBe(facts.at + 1000);
+
+  const api = new Api();
+  await route({ ...contextOf(api), leading: () => false }, { ...action, previous: undefined, since: steadyNow() - 16_000 });
+  // A later epoch rewrites the record of the same master.
+  await writeRoute(contextOf(api), pod("b"), 9, "MasterRouted", "h3");
+  const records = [api.stored.record, ...api.stored.history].flatMap((one) => asRecord(one) ?? []);
+  const [change] = changes([], records);
+  const cause = "master a was deleted, and the sentinels named b as the new master";
+  expect(change).toMatchObject({ from: "a", to: "b", kind: "sentinel", cause });
+  expect(change?.tookMs).toBeGreaterThanOrEqual(16_000);
+});
+
+test("a malformed cause or duration is left out of a record", () => {
+  const record = masterRecordOf(pod("b"), 8, "MasterRouted", "h", THEN);
+  expect(asRecord({ ...record, cause: "\u001b[2J", tookMs: -1 })).toEqual(record);
+  expect(asRecord({ ...record, cause: "x".repeat(241), tookMs: "5" })).toEqual(record);
 });

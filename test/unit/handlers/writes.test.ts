@@ -86,7 +86,7 @@ describe("a master that refuses writes", () => {
     const view = viewAfter(master({ ...FULL, maxclients: 100, connected_clients: 7 }));
     const why = "the master a has reached its maxmemory of 20 MiB (OOM)";
     expect(linesOf(view)[0]).toBe(`shop/cache  degraded  writes fail: ${why}`);
-    expect(linesOf(view).at(-1)).toMatch(/^ {2}next: delete keys/);
+    expect(linesOf(view)).toContainEqual(expect.stringMatching(/^ {2}next: delete keys/));
     expect(renderList([printed(view)], PLAIN, START)).toContain(`  ! shop/cache: writes fail: ${why}`);
     expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "Writes fail" }, headline: `T${why.slice(1)}.` });
     expect(await metricsOf(view)).toEqual(

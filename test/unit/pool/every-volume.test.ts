@@ -89,6 +89,11 @@ function podOf(workload: JsonObject, name: string, pool?: Pool): Pod {
   return injected({ ...template.json, metadata }, { ...contextAt(), pool }) as Pod;
 }
 
+test("an adoption prints the values that it sets", () => {
+  const { warnings } = annotate(settled(plainWorkload({ ...MEMORY, strategy: "Recreate" })), THREE);
+  expect(warnings.at(-1)).toContain("spec.strategy=RollingUpdate (maxSurge 1, maxUnavailable 0)");
+});
+
 describe.for(SPECIAL_CASES.map((one) => [one.name, one] as const))("%s", ([, one]) => {
   const [file, claims] = [fileOf(one), claimsFor(one)];
   const adopted = (): Result => annotate(settled(file), THREE, claims);

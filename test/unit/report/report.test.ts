@@ -42,6 +42,18 @@ describe("createReporter", () => {
     );
   });
 
+  test.each(["SentinelGhostForgotten", "ReplicaAttached"] as const)(
+    "%s is logged and counted, without an Event",
+    async (reason) => {
+      const { lines, metrics, events, reporter } = setup();
+      const involved = [{ apiVersion: "v1", kind: "Service", namespace: "ns", name: "cache-master", uid: "2" }];
+      reporter.report({ reason, message: "text", involved });
+      expect(events).toEqual([]);
+      expect(lines).toMatchObject([{ level: "info", reason }]);
+      expect(await metrics.registry.metrics()).toContain(`redis_ha_events_total{reason="${reason}"} 1`);
+    },
+  );
+
   test("the counter of TlsProcessFailed starts at 0, so that its alert notices the first failure", async () => {
     expect(await setup().metrics.registry.metrics()).toContain('redis_ha_events_total{reason="TlsProcessFailed"} 0');
   });
