@@ -1402,7 +1402,7 @@ spec:
       message: An Eviction by the handlers of redis-ha must have the label app.kubernetes.io/managed-by=redis-ha.
     - expression: "request.resource.resource != 'persistentvolumeclaims' || object.metadata.name.matches('-[1-9][0-9]?-redis-ha$') && 'redis-ha.io/cluster' in variables.labels && (oldObject == null ? !['volumeName', 'selector', 'dataSource', 'dataSourceRef'].exists(field, field in dyn(object).spec) : dyn(object).spec.?volumeName == dyn(oldObject).spec.?volumeName)"
       reason: Forbidden
-      message: The handlers of redis-ha can write only the claims of groups, and only for new, empty volumes.
+      message: The handlers of redis-ha can write only the PVCs of groups, and only for new, empty volumes.
     - expression: request.resource.resource != 'pods' || variables.isEviction || dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end'])) == dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end']))
       reason: Forbidden
       message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync or redis-ha.io/given-up or redis-ha.io/may-end.

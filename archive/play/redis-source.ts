@@ -43,7 +43,7 @@ export class RedisSource implements Source {
       if (!value) break;
       head = Buffer.concat([head, value]);
     }
-    const [name, format] = [`the snapshot of ${this.#name}`, formatOf(head)];
+    const [name, format] = [`the RDB file of ${this.#name}`, formatOf(head)];
     if (format === undefined) throw new SourceError("refused", `${name} is not an RDB file`);
     return {
       name,
@@ -77,7 +77,7 @@ export class RedisSource implements Source {
         if (link !== first && link.full)
           throw new SourceError(
             "new-base",
-            `${this.#name} cannot continue, and is copied anew; if this repeats, raise its repl-backlog-size and client-output-buffer-limit`,
+            `${this.#name} refuses a partial resync, so a full sync follows; if this repeats, raise its repl-backlog-size and client-output-buffer-limit`,
           );
         position.replid = link.replid;
         return yield* this.#stream(link, position, signal, finish);
@@ -178,7 +178,7 @@ function explain({ problem, message }: LinkError): SourceError {
     case "forbidden":
       return new SourceError(
         "refused",
-        `${message}. A live copy needs PSYNC and REPLCONF, which many hosted services forbid. Allow them, or export an RDB file there and use \`redis-ha restore GROUP --file FILE\``,
+        `${message}. Replication needs PSYNC and REPLCONF, which many hosted services forbid. Allow them, or export an RDB file there and use \`redis-ha restore GROUP --file FILE\``,
       );
     case "login":
       return new SourceError("unreachable", `${message} Check username and password in the Secret of ${ANNOTATION.fromSecret}`);

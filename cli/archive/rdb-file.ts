@@ -178,9 +178,9 @@ async function copy(name: string, download: Download, output: Writable): Promise
     if (input.destroyed) await written;
     if (!input.write(reader.push(piece))) await once(input, "drain").catch(failed);
   });
-  const file = reader.end(`${name} was not written: the snapshot`);
+  const file = reader.end(`${name} was not written: the RDB file`);
   if ((sent.bytes ?? file.bytes) !== file.bytes || (sent.sha256 ?? file.sha256) !== file.sha256)
-    throw new Problem(`${name} was not written: the size or the checksum of the snapshot has changed on its way`);
+    throw new Problem(`${name} was not written: the size or the checksum of the RDB file has changed on its way`);
   input.end(reader.rest);
   await written;
   return file;

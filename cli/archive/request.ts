@@ -93,7 +93,7 @@ export async function requestAndFollow(
   const goesOn = `the handlers go on. See redis-ha status ${group.name}${ends === undefined ? ", or stop them with --cancel" : ""}`;
   const record = await progress(() => state, interruptible(flags.timeout, goesOn, follow));
   if (record.step === "done") {
-    const copying = interruptible(flags.timeout, "the replicas still copy the data", async (signal) => {
+    const copying = interruptible(flags.timeout, "the replicas are still in their full sync", async (signal) => {
       while (!(await isInSync(target, group))) {
         signal.throwIfAborted();
         await sleep(2 * EVERY_MS);

@@ -30,7 +30,7 @@ export const snapshotOf =
     };
     const running = runInShell(target, placeOf(pod, redis.name), SNAPSHOT, { stdout, signal });
     const { code, errors } = await progress(() => `copying the data of ${name}, ${bytes(received)}`, running);
-    if (code !== 0) throw new Problem(`pod ${name} gave no snapshot: ${lastLines(errors)}\n${IF_NO_ROOM}`);
+    if (code !== 0) throw new Problem(`pod ${name} gave no RDB file: ${lastLines(errors)}\n${IF_NO_ROOM}`);
     const [, size] = /(?:writing|after) (\d+) bytes/.exec(errors) ?? [];
     return size === undefined ? {} : { bytes: Number(size) };
   };

@@ -62,7 +62,7 @@ function losses({ record, candidates, members }: GroupStatus, chosen: Candidate)
     lines.push(
       `possibly lost: data that only the last master ${record.pod} had (master since ${record.since}). ${record.volume === undefined ? "This pod is not available" : `Neither this pod nor its volume ${record.volume} is available`}`,
     );
-  if (chosen.keys === 0) lines.push(`lost: everything: ${chosen.pod} is empty, and the replicas will copy the empty data`);
+  if (chosen.keys === 0) lines.push(`lost: everything: ${chosen.pod} is empty, and a full sync will empty the replicas too`);
   return lines.length === 0
     ? [`lost: probably nothing: ${chosen.pod} has the freshest data, and all running pods answer`]
     : lines;

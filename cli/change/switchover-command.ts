@@ -52,7 +52,7 @@ async function switchover(target: Target, text: string, flags: Flags): Promise<n
       return flags.to === undefined || record.pod === flags.to ? record.pod : undefined;
     },
   });
-  const followed = await progress(`waiting for the hand-over of ${text}`, following);
+  const followed = await progress(`waiting for the switchover of ${text}`, following);
   const { to, timeline } = followed;
   const done = { ...planned, to, outcome: "done", writePauseMs: timeline && heldMs(timeline), steps: timeline?.steps };
   printResult(flags, done, result(plan, followed));

@@ -26,7 +26,7 @@ const ANY = "any";
 export function planSwitchover(status: GroupStatus, to: string | undefined): SwitchoverPlan | string {
   const { master: from, service, members, successors } = status;
   const name = `${status.namespace}/${status.cluster}`;
-  if (from === undefined) return `${name} has no confirmed master to hand over; see redis-ha status ${name}`;
+  if (from === undefined) return `${name} has no confirmed master, which a switchover needs; see redis-ha status ${name}`;
   if (!service.exists) return `${name} has no master Service yet`;
   const names = members.filter(({ redis, ended }) => redis !== undefined && !ended).map(({ pod }) => pod);
   if (to !== undefined && !names.includes(to)) return `${to} is not a redis pod of ${name}; there are: ${names.join(", ")}`;

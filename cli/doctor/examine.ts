@@ -86,10 +86,8 @@ export function renderFindings(
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
   const checked = `${plural(groups, "group")} and the installation were checked`;
-  const unknown =
-    notChecked.length === 0
-      ? unread
-      : [...unread, `${notChecked.join(", ")}: the cluster, the handlers or the servers gave no answer about this`];
+  const unanswered = ITEMS.filter(({ name }) => notChecked.includes(name));
+  const unknown = [...unread, ...unanswered.map(({ name, passed }) => `${name}: could not find out whether ${passed}`)];
   const hidden =
     hiddenHints === 0
       ? ""

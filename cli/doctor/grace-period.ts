@@ -57,14 +57,14 @@ function needOf({ fact }: NewestPod, pods: readonly PrintedPod[]): Need | undefi
     return {
       seconds: save,
       source: saved > 0 ? `its last save took ${save} s` : `a save of its data takes about ${save} s`,
-      risk: "If all pods end, as in a scaling to 0, and the final save is cut off, the writes since the last snapshot are lost",
+      risk: "If all pods end, as in a scaling to 0, and the final save is cut off, the writes since the last RDB save are lost",
     };
   const copied = longest(({ lastCopySeconds }) => lastCopySeconds);
   // A copy is a save and a load. The last measured one may be from a time with less data.
   const copy = Math.max(copied, copied > 0 ? saved : 2 * save);
   return {
     seconds: copy,
-    source: copy === copied ? `its last copy took ${copy} s` : `a copy of its data takes about ${copy} s`,
-    risk: "If all pods are deleted, and no new pod has copied the data in time, the data in memory is lost",
+    source: copy === copied ? `its last full sync took ${copy} s` : `a full sync of its data takes about ${copy} s`,
+    risk: "If all pods are deleted, and no new pod has finished its full sync in time, the data in memory is lost",
   };
 }

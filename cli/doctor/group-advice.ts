@@ -37,7 +37,7 @@ function files(newest: NewestPod, facts: Facts): Finding[] {
     finding(
       "hint",
       "persistence",
-      `${group.name} has volumes, but appendonly is off. When all pods crash at once, the writes since the last snapshot are lost`,
+      `${group.name} has volumes, but appendonly is off. When all pods crash at once, the writes since the last RDB save are lost`,
       ADVICE.setServerOption(workload, placeOfOption(facts, newest, "appendonly"), "appendonly", "yes"),
     ),
   ];

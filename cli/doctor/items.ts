@@ -88,7 +88,7 @@ const OF_INSTALLATION: readonly Omit<Item, "about">[] = [
   { name: "clock", passed: "the nodes' clocks agree", checks: [clocks], isKnown: ({ nodeLeases }) => nodeLeases !== undefined },
   {
     name: "proxy",
-    passed: "Services are routed in a tested way",
+    passed: "kube-proxy or its replacement routes Services in a tested mode",
     checks: [proxies],
     isKnown: ({ proxy }) => proxy !== undefined,
   },
@@ -136,7 +136,12 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     checks: [annotations, writeSettings],
     isKnown: hasLiveStatus,
   },
-  { name: "guard", passed: "the guards are armed", checks: [guards], isKnown: serversSay("guard") },
+  {
+    name: "guard",
+    passed: "each pod's guard is ready to pause a master that is cut off",
+    checks: [guards],
+    isKnown: serversSay("guard"),
+  },
   {
     name: "services",
     passed: "each Service of a group leads where it should",
@@ -164,14 +169,14 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
   },
   {
     name: "run-time",
-    passed: "no maxmemory, no carried setting and no user exists only in memory",
+    passed: "a restart of all pods would not lose maxmemory, an adopted setting or an ACL user",
     checks: [runTimeChanges, runTimeMaxmemory],
     isKnown: serversSay("configuredMaxmemoryBytes"),
   },
   { name: "start", passed: "no hook, probe or command of a pod writes to its own server", checks: [startCode] },
   {
     name: "storage",
-    passed: "the data outlasts the pods, and no claim is shared or unused",
+    passed: "the data outlasts the pods, and no PVC is shared or unused",
     checks: [volumes, unusedClaims],
     // Only a running server knows whether and where it saves.
     isKnown: (facts) => groupsOf(facts).every((group) => printedPodsOf(facts, group).some((pod) => pod.memory !== undefined)),
@@ -197,7 +202,7 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
   { name: "cpu", passed: "Redis has a CPU request and no CPU limit", checks: [cpu], isForProduction: true },
   {
     name: "grace-period",
-    passed: "the grace period covers a hand-over, and the last save or copy",
+    passed: "the grace period covers a switchover, and the last save or full sync",
     checks: [gracePeriods],
     isKnown: serversSay("memory"),
     isForProduction: true,

@@ -63,7 +63,7 @@ function memoryFindings(facts: Facts, newest: NewestPod, maxmemory: number | und
       finding(
         limit < maxmemory * HEADROOM.risky ? "warning" : "hint",
         "memory",
-        `${name} has maxmemory ${mebibytes(maxmemory)} under a memory limit of ${mebibytes(limit)}. A full server needs up to twice its maxmemory while it saves or copies its data, and is killed at the limit`,
+        `${name} has maxmemory ${mebibytes(maxmemory)} under a memory limit of ${mebibytes(limit)}. A full server needs up to twice its maxmemory during a save or a full sync, and is killed at the limit`,
         reserve(newest, advised),
       ),
     ];

@@ -21,7 +21,7 @@ function ofSettings(group: string, lines: readonly string[]): Finding[] {
     finding(
       "warning",
       "run-time",
-      `${group} has settings from its plain Redis that the manifest lacks. They end when all pods restart at once, or with a roll-out that changes the configuration or the server's version`,
+      `${group} has settings from its plain Redis that the manifest lacks. They end when all pods restart at once, or with a rollout that changes the configuration or the server's version`,
       ADVICE.keepCarriedSettings(options, lines),
     ),
   ];
@@ -49,7 +49,7 @@ export const runTimeMaxmemory: Check = (facts) =>
     const running = memory?.maxmemoryBytes ?? 0;
     const isCarried = runTime?.settings.some((line) => line.startsWith("maxmemory ")) === true;
     if (memory === undefined || configured === undefined || configured === running || isCarried) return [];
-    const message = `${newest.group.name} has maxmemory ${sizeText(running)} only in memory. When all pods restart at once, or a roll-out changes the configuration, it is ${sizeText(configured)} again`;
+    const message = `${newest.group.name} has maxmemory ${sizeText(running)} only in memory. When all pods restart at once, or a rollout changes the configuration, it is ${sizeText(configured)} again`;
     const mend = ADVICE.setServerOption(
       newest.workload,
       placeOfOption(facts, newest, "maxmemory"),

@@ -33,11 +33,13 @@ export const WHY: Readonly<Record<Part, string>> = {
   settings: "your settings, copied into the pod template; values that redis-ha has derived are added",
   boot: `init container ${INJECTED.bootContainer}: brings the boot scripts into the pod; your image is not changed`,
   sentinel: `native sidecar ${INJECTED.sentinelContainer} (your image): watches the master and votes; without redis-ha it still fails over`,
-  archiver: `container ${ARCHIVER.container} (the image of redis-ha): stores the writes of a replica, and plays them back`,
+  archiver: `container ${ARCHIVER.container} (the image of redis-ha): records the writes to the archive, and restores from it`,
   exporter: `container ${EXPORTER.container} (redis_exporter): serves the server's metrics on port ${EXPORTER.port}`,
-  command: "a script starts the server as a replica, never as master; your command and arguments are kept",
+  command:
+    "a script starts each server as a replica, so that a restarted pod is never a second master; redis-ha then promotes one. Your command and arguments are kept",
   environment: "values for the boot scripts: group, sentinels, password (from the Secret), the pod's own address",
-  volumes: "an emptyDir for the scripts and their files; a file with the sentinel's slot, which redis-ha sets while the pod runs",
+  volumes:
+    "an emptyDir for the scripts and their files; a file from which the sentinel gets its ID, so that a new pod takes over the vote of the one it replaces",
   probes: "only if you set none: they check whether the port is open, so a server that loads its data is not killed",
   preStop: "keeps the process running until its role has moved, so that a deleted master loses no write",
   gate: `readiness gate ${IN_SYNC_GATE}: rollouts, drains and budgets wait until the data is there`,

@@ -61,7 +61,7 @@ export async function collectReport(target: Target, group: Group, since: string 
     servers: Promise.all(servers).then(Object.fromEntries),
     pods: pods.map(reportedPod),
     services: objects("the Services", PATH.services(namespace)),
-    claims: objects("the claims", PATH.persistentVolumeClaims(namespace)),
+    claims: objects("the PVCs", PATH.persistentVolumeClaims(namespace)),
     disruptionBudgets: objects("the PodDisruptionBudgets", PATH.podDisruptionBudgets(namespace)),
     networkPolicies: objects("the NetworkPolicies", PATH.networkPolicies(namespace)),
     events: attempt("the Events", readEvents(target, group, pods)),

@@ -96,6 +96,6 @@ async function record(context: ActContext, { to }: CarryOverAction, settings: re
     context.learnService(await context.kube.mergePatch<Service>(path, { metadata: { annotations } }));
     return DONE;
   } catch (error) {
-    return failed(`the carried settings could not be recorded on the Service ${service.name}: ${messageOf(error)}`);
+    return failed(`the settings of the plain Redis could not be recorded on the Service ${service.name}: ${messageOf(error)}`);
   }
 }

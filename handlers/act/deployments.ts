@@ -11,7 +11,7 @@ export async function grow({ kube, group, say }: ActContext, { deployment, repli
   const patch = { metadata: { resourceVersion }, spec: { replicas } };
   const result = await patched(`Deployment ${name}`, kube.mergePatch(PATH.deployments(group.namespace, name, "scale"), patch));
   if (result.outcome === "done")
-    say(REASON.ScaledUp, `Deployment ${name} grows from 1 to ${replicas} pods as requested, because its roll-out has ended`);
+    say(REASON.ScaledUp, `Deployment ${name} grows from 1 to ${replicas} pods as requested, because its rollout has ended`);
   if (result.outcome === "failed") {
     const command = ADVICE.scale({ namespace: group.namespace, kind: "deployment", name }, replicas).text;
     say(REASON.Stalled, `Deployment ${name} has 1 of ${replicas} pods. Run: ${command}. redis-ha could not scale ${result.why}`);

@@ -38,7 +38,7 @@ export async function handover(context: ActContext, planned: HandoverAction): Pr
     typeof read === "object" ? await copyLateUsers(context, old, read.rules, serversOf(context, action.candidates)) : undefined;
   const stopwatch = new Stopwatch("handover", cause, from.name);
   const names = listed(action.candidates.map(({ pod }) => pod.name));
-  context.say(REASON.HandoverStarted, `${cause}; handing over from ${from.name} to the best of ${names}`);
+  context.say(REASON.HandoverStarted, `${cause}; switchover from ${from.name} to the best of ${names}`);
   const end = await transfer(context, {
     old,
     stopwatch,
@@ -50,7 +50,7 @@ export async function handover(context: ActContext, planned: HandoverAction): Pr
   if (!end.done) {
     const { result } = end;
     if (result.outcome === "failed")
-      context.say(REASON.HandoverAborted, `the hand-over was aborted, and writes continue on the old master: ${result.why}`);
+      context.say(REASON.HandoverAborted, `the switchover was aborted, and writes continue on the old master: ${result.why}`);
     return result;
   }
   const { master, routed, disconnected } = end;
@@ -59,7 +59,7 @@ export async function handover(context: ActContext, planned: HandoverAction): Pr
   context.background(settle(context, stopwatch, disconnected, master, serversOf(context, action.others)));
   await copyLateUsers(context, old, users, [master]);
   return routed.outcome === "failed"
-    ? failed(`handed over to ${master.name}, but the selector of the Service could not be changed yet: ${routed.why}`)
+    ? failed(`${master.name} is the new master, but the selector of the Service could not be changed yet: ${routed.why}`)
     : DONE;
 }
 

@@ -108,7 +108,8 @@ export class CarryOut {
     metrics.acts.inc({ kind: action.kind, result: result.outcome });
     if (result.outcome === "done") return result.outcome;
     const level = result.outcome === "failed" ? "warn" : "info";
-    this.#notifier.logFailure(result.why, { action: action.kind, outcome: result.outcome }, level);
+    const message = result.outcome === "failed" ? result.why : `skipped, and tried again if still needed: ${result.why}`;
+    this.#notifier.logFailure(message, { action: action.kind, outcome: result.outcome }, level);
     return result.outcome;
   }
 

@@ -85,7 +85,7 @@ export class Outsiders {
     const { record, history = [], joined } = source.masterService(source.masterServiceName()) ?? {};
     const names = [...[record, ...history, ...pods].flatMap((one) => one?.volume ?? []), ...(joined?.keys() ?? [])];
     return source.claims(names, this.#stopped.signal).catch((error: unknown) => {
-      this.#notifier.logFailure("the claims of the group could not be listed", { err: messageOf(error) });
+      this.#notifier.logFailure("the PVCs of the group could not be listed", { err: messageOf(error) });
       return undefined;
     });
   }

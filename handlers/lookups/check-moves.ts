@@ -53,14 +53,14 @@ async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: 
     if (claimName === pooledClaimOf(pod)) {
       targets = await withPooledClaim(kube, namespace, claimName, targets, nodes);
       if (targets.length > 0) continue;
-      return { obstacle: `delete the unused claims that redis-ha doctor lists, so that pod ${name} can get one on another node` };
+      return { obstacle: `delete the unused PVCs that redis-ha doctor lists, so that pod ${name} can get one on another node` };
     }
     const claim = await kube.get<PersistentVolumeClaim>(PATH.persistentVolumeClaims(namespace, claimName));
     const volume = await kube.get<PersistentVolume>(PATH.persistentVolumes(claim.spec?.volumeName ?? ""));
     targets = targets.filter((node) => matchesNode(volume.spec?.nodeAffinity?.required, node));
     if (targets.length === 0)
       return pinned(
-        `delete the claim ${claimName} and its pod while that is a replica, so that it copies the data elsewhere`,
+        `delete the PVC ${claimName} and its pod while that is a replica, so that a new pod gets the data elsewhere by a full sync`,
         "its volume",
       );
   }

@@ -287,7 +287,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     }
     const goOn = ADVICE.returnToNewerData({ namespace, kind: "deployment", name: deployment }, cluster);
     const message =
-      `Deployment ${deployment} runs without redis-ha on the claim ${original}, but ${record.current[0]} has newer data, so the Service leads nowhere. ` +
+      `Deployment ${deployment} runs without redis-ha on the PVC ${original}, but ${record.current[0]} has newer data, so the Service leads nowhere. ` +
       `${goOn.text} ; ${ADVICE.giveUpNewerData(namespace, record.current).text}`;
     withhold(service, REASON.ClaimUnavailable, message);
     return false;

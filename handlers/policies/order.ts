@@ -92,7 +92,7 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
   {
     policy: unfinished,
     does: "after an interrupted change: ends pauses, cuts old clients, completes an adoption",
-    why: "`adopt` would overwrite a copy that clients may use already",
+    why: "`adopt` would overwrite a server that clients may use already",
   },
   {
     policy: adopt,
@@ -127,7 +127,7 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
   {
     policy: recover,
     does: "after a total outage: chooses by the data, waits for missing data, or halts",
-    why: "it chooses between old copies, so only after `failover` found no fit replica",
+    why: "it chooses between servers with old data, so only after `failover` found no fit replica",
   },
   {
     policy: fence,
@@ -141,13 +141,13 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
   },
   {
     policy: lastPod,
-    does: "after the annotation was removed: lets an outsider copy the data, and then lets the last pod end",
+    does: "after the annotation was removed: lets a plain pod copy the data, and then lets the last pod end",
     why: "it needs one confirmed master, whose pod is not being deleted yet",
   },
   {
     policy: release,
-    does: "after the annotation was removed: gives data and Service back to an outsider",
-    why: "a hand-over would find no replica: the last pod of the group is being deleted",
+    does: "after the annotation was removed: gives data and Service back to a plain pod",
+    why: "a switchover would find no replica: the last pod of the group is being deleted",
   },
   {
     policy: handover,
@@ -198,7 +198,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   {
     policy: joinedClaims,
-    does: "records which claims run beside the master, so that a restored one is recognized",
+    does: "records which PVCs run beside the master, so that a restored one is recognized",
     everyRound: false,
   },
   {
@@ -239,13 +239,13 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
-  { policy: growth, does: "scales an adopted Deployment to its other pods when its roll-out has ended", everyRound: true },
+  { policy: growth, does: "scales an adopted Deployment to its other pods when its rollout has ended", everyRound: true },
   {
     policy: progressDeadline,
     does: "renews the progress deadline of a Deployment whose pod works on its data",
     everyRound: true,
   },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },
-  { policy: longWork, does: "measures how far each save, copy, load and rewrite is", everyRound: true },
+  { policy: longWork, does: "measures how far each save, full sync, load and rewrite is", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },
 ];

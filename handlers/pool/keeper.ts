@@ -37,7 +37,7 @@ export interface KeeperOptions {
 export type Outcome = "again" | "waiting" | "calm" | "failed";
 
 const PAGE = 50;
-const WAITS_FOR_ZONE = `, but no node is left in its zone. The pod waits up to ${ZONE_WAIT_MS / 60_000} minutes for an autoscaler to add one, and then gets another claim`;
+const WAITS_FOR_ZONE = `, but no node is left in its zone. The pod waits up to ${ZONE_WAIT_MS / 60_000} minutes for an autoscaler to add one, and then gets another PVC`;
 
 const isServed = (master: MasterRecord | undefined, pods: readonly Pod[]): boolean =>
   pods.some(({ metadata }) => metadata?.uid === master?.uid && metadata?.deletionTimestamp === undefined);
@@ -77,7 +77,10 @@ export class PoolKeeper {
       return outcome === "calm" && isUnsettled ? "waiting" : outcome;
     } catch (error) {
       if (isConflict(error) || isNotFound(error)) return "again";
-      say(REASON.ClaimUnavailable, `the claims like ${original} are not kept up: ${short(messageOf(error), ERROR_LENGTH)}`);
+      say(
+        REASON.ClaimUnavailable,
+        `the PVCs like ${original} could not be created or updated: ${short(messageOf(error), ERROR_LENGTH)}`,
+      );
       return "failed";
     }
   }
@@ -128,7 +131,7 @@ export class PoolKeeper {
     await this.#assign(allocation, awaitedInLostZone(state));
     if (allocation.evict.length > 0) return "again";
     if (allocation.lacking > 0)
-      say(REASON.ClaimUnavailable, noClaimMessage(state, member, obstacle ?? "all claims are in use or being deleted"));
+      say(REASON.ClaimUnavailable, noClaimMessage(state, member, obstacle ?? "all PVCs are in use or being deleted"));
     // A refused enlargement slows the rounds down, so it is not tried while a pod waits.
     if (!state.poolPods.some(isUnplaced)) await enlargeSiblings(this.#options, state.pool, settings);
     return allocation.lacking > 0 ? "failed" : "calm";
@@ -142,7 +145,7 @@ export class PoolKeeper {
       const metadata = { resourceVersion, annotations: { [POOL.granted]: claim } };
       await kube.mergePatch(PATH.pods(namespace, name, "status"), { metadata });
       this.#misses = 0;
-      say(REASON.ClaimAssigned, `pod ${name} starts on the claim ${claim}${awaited.includes(claim) ? WAITS_FOR_ZONE : ""}`);
+      say(REASON.ClaimAssigned, `pod ${name} starts on the PVC ${claim}${awaited.includes(claim) ? WAITS_FOR_ZONE : ""}`);
     }
     if (evict.length === 0) return;
     this.#misses += 1;

@@ -9,12 +9,12 @@ import { folderConflicts } from "./volumes.ts";
 
 export function poolObstacleOf(state: PoolState): string | undefined {
   const { pool, poolPods } = state;
-  if (pool.claims.size === 0 && !isInline(pool.original)) return `the claim ${pool.original} does not exist`;
+  if (pool.claims.size === 0 && !isInline(pool.original)) return `the PVC ${pool.original} does not exist`;
   const [conflict] = folderConflicts(state, currentClaims(state));
   if (conflict !== undefined)
     return (
-      `the claims ${conflict.claim} and ${conflict.other} lead to one folder, ${conflict.path}. Let the storage class give each claim its own ` +
-      `(for example with the claim's name in pathPattern). Then set the reclaim policy of the volume of ${conflict.claim} to Retain, and delete that claim`
+      `the PVCs ${conflict.claim} and ${conflict.other} lead to one folder, ${conflict.path}. Let the storage class give each PVC its own ` +
+      `(for example with the PVC's name in pathPattern). Then set the reclaim policy of the volume of ${conflict.claim} to Retain, and delete that PVC`
     );
   // A program that comes later, such as a backup, must not keep a group from healing.
   const other = siblingsOf(pool).length === 0 ? poolPods.find(({ kind }) => kind === "foreign") : undefined;
@@ -30,7 +30,7 @@ export function noClaimMessage({ poolPods }: PoolState, member: Pod, why: string
   const replacesOnlyPod = servers.length === 2 && servers[0]?.owner !== servers[1]?.owner;
   const restart = `${ADVICE.stayOnePod(workload).text} ; `;
   return (
-    `a new pod waits for a claim of its own: ${why}. Running pods keep serving, and redis-ha goes on once that is solved. ` +
+    `a new pod waits for a PVC of its own: ${why}. Running pods keep serving, and redis-ha goes on once that is solved. ` +
     `${replacesOnlyPod ? restart : ""}${ADVICE.doWithoutClaims(workload, volume?.name ?? "VOLUME").text}`
   );
 }

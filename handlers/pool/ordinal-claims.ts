@@ -48,7 +48,7 @@ export class OrdinalClaims {
       (error) =>
         this.#context.say(
           REASON.ClaimUnavailable,
-          `the claims of the pods are not kept up: ${short(messageOf(error), ERROR_LENGTH)}`,
+          `the PVCs of the pods could not be created or updated: ${short(messageOf(error), ERROR_LENGTH)}`,
         ),
     );
   }
@@ -65,7 +65,7 @@ export class OrdinalClaims {
         const obstacle = await createSibling(this.#context, pool, claim, settings);
         if (obstacle === undefined) continue;
         const outlook = "Running pods keep serving, and redis-ha goes on once that is solved";
-        say(REASON.ClaimUnavailable, `pod ${pod.metadata?.name} waits for its claim ${claim}: ${obstacle}. ${outlook}`);
+        say(REASON.ClaimUnavailable, `pod ${pod.metadata?.name} waits for its PVC ${claim}: ${obstacle}. ${outlook}`);
         return;
       }
       if (waiting.length === 0) await enlargeSiblings(this.#context, pool, settings);

@@ -56,7 +56,7 @@ export async function createSibling(
   }
   const className = claim.spec?.storageClassName;
   const inClass = className === undefined ? "in the default storage class" : `in the storage class ${className}`;
-  say(REASON.ClaimCreated, `created the claim ${name} of ${sizeOfClaim(claim)} ${inClass}`);
+  say(REASON.ClaimCreated, `created the PVC ${name} of ${sizeOfClaim(claim)} ${inClass}`);
   return undefined;
 }
 
@@ -64,6 +64,6 @@ export async function enlargeSiblings({ kube, group, say }: SiblingContext, pool
   const storage = siblingSize(pool, settings);
   for (const name of tooSmall(pool, storage)) {
     await kube.mergePatch(PATH.persistentVolumeClaims(group.namespace, name), { spec: { resources: { requests: { storage } } } });
-    say(REASON.ClaimEnlarged, `enlarged the claim ${name} to ${storage}`);
+    say(REASON.ClaimEnlarged, `enlarged the PVC ${name} to ${storage}`);
   }
 }

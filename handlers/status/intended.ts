@@ -71,17 +71,17 @@ function adopting(facts: GroupFacts, plan: Plan | undefined, isStalled: boolean)
     return { condition: "adopting", progress: `clients still use ${serving}, and the adoption waits for you` };
   const step =
     copier === undefined
-      ? "the group's first pod has not begun to copy"
+      ? "the group's first pod has not begun its full sync"
       : `pod ${copier.member.pod.name} ${copyStep(copier.redis)}`;
   return { condition: "adopting", progress: `clients still use ${serving}, and ${step}` };
 }
 
 /** @param replica undefined: it does not replicate yet */
 function copyStep(replica: RedisUp | undefined): string {
-  if (replica?.loading === true) return "loads the copied data";
-  if (replica?.syncing === true) return `copies the data (${mebibytes(replica.usage?.done.received ?? 0)} so far)`;
+  if (replica?.loading === true) return "loads the data of its full sync";
+  if (replica?.syncing === true) return `is in a full sync (${mebibytes(replica.usage?.done.received ?? 0)} so far)`;
   if (replica?.linkUp === true && replica.rewrite !== undefined) return "has the data and writes its append-only file";
-  return replica?.linkUp === true ? "has the data and takes over next" : "is about to copy the data";
+  return replica?.linkUp === true ? "has the data and takes over next" : "is about to begin its full sync";
 }
 
 /** After the hand-over, the other pods start and copy the data. */

@@ -54,7 +54,7 @@ export function writesOf(facts: GroupFacts, plan: Plan | undefined, intended: In
   if (intended?.condition === "stopped") return onPurpose("stopped", "it has no master");
   if (keepsMasterless(restoration))
     return restoration?.step === "following"
-      ? onPurpose("standby", "it is a read-only copy of its source")
+      ? onPurpose("standby", "it is a read-only standby of its source")
       : onPurpose("restoring", "it loads a restore");
   if (intended !== undefined) return ofPlainRedis(facts);
   const loading = redisUp(facts).find(({ redis }) => redis.loading && !redis.syncing);

@@ -192,7 +192,7 @@ spec:
         (oldObject == null ? !['volumeName', 'selector', 'dataSource', 'dataSourceRef'].exists(field, field in dyn(object).spec) :
         dyn(object).spec.?volumeName == dyn(oldObject).spec.?volumeName)
       reason: Forbidden
-      message: The handlers of redis-ha can write only the claims of groups, and only for new, empty volumes.
+      message: The handlers of redis-ha can write only the PVCs of groups, and only for new, empty volumes.
     # Allow only changes of the conditions IN_SYNC_GATE, GIVEN_UP and MAY_END (model/names.ts). Other status fields
     # could be abused: Services use the pod's addresses, and the scheduler and quotas use its resources.
     - expression: >-

@@ -27,7 +27,7 @@ export const ON_DATA = {
   }),
   addArchive: change(() => `nothing for a cache; otherwise set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`),
   readAboutTls: look(
-    () => "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A roll-out cannot add TLS",
+    () => "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A rollout cannot add TLS",
   ),
   addVolumes: change(() => TO_VOLUMES),
   keepCarriedSettings: change(
@@ -45,7 +45,7 @@ export const ON_DATA = {
   useOwnSecret: change(() => `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`),
   useVolumesUnlessCache: change(() => `nothing for a cache; otherwise ${TO_VOLUMES}`),
   readAboutAddingPassword: look(
-    () => 'a roll-out cannot add a password to a running group; see docs/annotations.md, "The password"',
+    () => 'a rollout cannot add a password to a running group; see docs/annotations.md, "The password"',
   ),
   readAboutPasswordChange: look(() => "see docs/password.md for the next step"),
 };

@@ -21,12 +21,12 @@ export const ON_PODS = {
     () => "raise the kubelet's limit of processes (podPidsLimit), or find the program that starts so many",
   ),
   makeRoomOnVolume: change(() => "enlarge the volume, or free space on it"),
-  raiseQuota: change(() => "raise the ResourceQuota, or lower the pod's resources. A roll-out needs room for one more pod"),
-  giveEachPodAClaim: change(() => "give each pod its own claim: use a StatefulSet with volumeClaimTemplates"),
+  raiseQuota: change(() => "raise the ResourceQuota, or lower the pod's resources. A rollout needs room for one more pod"),
+  giveEachPodAClaim: change(() => "give each pod its own PVC: use a StatefulSet with volumeClaimTemplates"),
   provideClaim: change(
-    () => "create the claim, give it a storage class that exists, or bring back the node of its volume (kubectl describe pvc)",
+    () => "create the PVC, give it a storage class that exists, or bring back the node of its volume (kubectl describe pvc)",
   ),
-  makeRoomOnNodes: change(() => "add a node, or lower the pod's requests. A roll-out needs room for one more pod"),
+  makeRoomOnNodes: change(() => "add a node, or lower the pod's requests. A rollout needs room for one more pod"),
   removeSchedulingGates: change(() => "remove the pod's schedulingGates"),
   provideFittingNode: change(
     () => "add or uncordon a node that fits, or relax the pod's nodeSelector, affinity, tolerations or hostPort",

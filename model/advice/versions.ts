@@ -8,7 +8,7 @@ import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
 export const ON_VERSIONS = {
   handOverToOlderVersion: change(({ namespace }: GroupId, service: string, pod: string) => {
     const request = inNamespace(namespace, shell`annotate service ${service} ${REQUEST.handover}=${pod} --overwrite`);
-    return say`hand the master's role to ${pod}, which has the data in a version that this pod can copy: ${request}`;
+    return say`switch over to ${pod}, which has the data in a version that this pod can load: ${request}`;
   }),
   // `rollout undo` is wrong if the user has just used it, or has made two changes.
   useImageOfMaster: change((workload: AdvisedWorkload, container: string, image: string) => {

@@ -32,8 +32,8 @@ export interface WatchedWork extends WorkReading {
 }
 
 const DOES: Readonly<Record<WorkPhase, string>> = {
-  save: "saves a snapshot",
-  copy: "copies the data",
+  save: "saves an RDB file",
+  copy: "receives a full sync",
   load: "loads the data",
   rewrite: "rewrites its append-only file",
 };

@@ -77,7 +77,7 @@ test("with separate users it logs in as redis-ha; a refused or broken transfer k
   await saveRdb(path, snapshot(await podOf(servers, server, { REDIS_HA_SYSTEM_PASSWORD: "system" })));
   const whole = await readFile(path);
 
-  await expect(saveRdb(path, snapshot(await podOf(servers, server)))).rejects.toThrow(/gave no snapshot.*NOPERM/);
+  await expect(saveRdb(path, snapshot(await podOf(servers, server)))).rejects.toThrow(/gave no RDB file.*NOPERM/);
   await expect(saveRdb(path, (write) => write(whole.subarray(0, 60)).then(() => ({})))).rejects.toThrow("cut off");
   await expect(saveRdb(path, (write) => write(whole).then(() => ({ sha256: "0" })))).rejects.toThrow("changed on its way");
   await expect(saveRdb(folder, async () => ({}))).rejects.toThrow("not a regular file");

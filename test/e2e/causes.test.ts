@@ -47,7 +47,7 @@ const STALLS: Readonly<Record<string, readonly [object, object, RegExp]>> = {
   large: [{ resources: { requests: { cpu: "900" } } }, {}, /Unschedulable.*Insufficient cpu.*lower the pod's requests/],
   claim: [
     ...mounted({ persistentVolumeClaim: { claimName: "absent" } }),
-    /persistentvolumeclaim "absent" not found.*create the claim/,
+    /persistentvolumeclaim "absent" not found.*create the PVC/,
   ],
   mount: [
     ...mounted({ configMap: { name: "absent" } }),

@@ -117,7 +117,7 @@ test(
     });
     await writeKeys(group);
     const { stdout } = await commandLine(ownCluster()).run("status", `${space.namespace}/cache`);
-    expect(stdout).toContain("have no copy");
+    expect(stdout).toContain("exist nowhere else");
     await configure("client-output-buffer-limit", "replica 0 0 0");
 
     await withoutPackets(group, "", async () => {

@@ -21,7 +21,7 @@ test("ten roll-outs leave at most four claims, and a larger original enlarges th
   const plain = new PlainOnClaim(k8s, space);
   await plain.start();
   await plain.losesNothingIn(async () => {
-    expect(await plain.kubectl("annotate", "deployment", "cache", GROUP, THREE)).toContain("2 more claims of 1Gi");
+    expect(await plain.kubectl("annotate", "deployment", "cache", GROUP, THREE)).toContain("2 more PVCs of 1Gi");
     await plain.untilGroup(3);
     for (let round = 0; round < 10; round += 1) {
       await plain.kubectl("set", "env", "deployment/cache", `ROUND=${round}`);
@@ -91,9 +91,9 @@ test("the handlers can write only claims of groups", LIMIT, async ({ k8s, space 
     );
   };
   expect(await create("cache-2-redis-ha")).toBe("allowed");
-  expect(await create("other")).toContain("only the claims of groups");
+  expect(await create("other")).toContain("only the PVCs of groups");
   for (const spec of [{ volumeName: "other" }, { dataSource: { kind: "PersistentVolumeClaim", name: "cache" } }])
     expect(await create("cache-2-redis-ha", spec)).toContain("new, empty volumes");
-  expect(await asHandlers(["annotate", "pvc", "cache", `${POOL.record}={}`])).toContain("only the claims of groups");
+  expect(await asHandlers(["annotate", "pvc", "cache", `${POOL.record}={}`])).toContain("only the PVCs of groups");
   expect(await asHandlers(["delete", "pvc", "cache-1-redis-ha"])).toContain("cannot delete");
 });

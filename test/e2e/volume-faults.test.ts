@@ -92,7 +92,7 @@ test("the last claim is restored: the group asks, and the command serves its key
   const [choice = ""] = await untilHalted(
     group,
     REASON.HaltedSourcesDiffer,
-    /the replaced claim data-store-2 \(1 key\): .*?\. To start with/,
+    /the replaced PVC data-store-2 \(1 key\): .*?\. To start with/,
   );
   await follow(ADVICE.chooseMaster(group.namespace, "store-master", "store-2"), choice);
   await waitUntil("a whole group", 2 * WHOLE_MS, async () => await group.whole(EXPECTED));

@@ -93,7 +93,7 @@ with sentinels only the group waits and reports it:
       service: {}
       plan: []
       says: [WaitingForPods]
-      because: [only sentinels]
+      because: [no Redis pod of the group runs]
 
 a claim of a deleted pod is replaced:
   about: the node died between the claim and the promotion

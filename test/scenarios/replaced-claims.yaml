@@ -14,11 +14,11 @@ the original of a pool is restored from a snapshot:
           replaced: { name: data, createdAt: 0 },
         }
       plan: []
-      because: [the claim data was replaced]
+      because: [the PVC data was replaced]
     - at: 3s
       redis: { a: replica none 400 keys=1000 rdb=-86400s }
       plan: [mark service halted HaltedSourcesDiffer]
-      because: [the replaced claim data (1000 keys), redis-ha.io/promote=a, redis-ha.io/promote=b]
+      because: [the replaced PVC data (1000 keys), redis-ha.io/promote=a, redis-ha.io/promote=b]
     - at: 200s
       service: { promote: a }
       plan: ["promote a for person after b: votes 0 epoch 8 others b told a b", mark service not halted clear promote]
@@ -42,7 +42,7 @@ the replaced original gets no pod:
       service: *onSibling
       pool: *replaced
       plan: [mark service halted HaltedSourcesDiffer]
-      because: [a replaced claim may have data, let a pod start on it, redis-ha.io/promote=b]
+      because: [a replaced PVC may have data, let a pod start on it, redis-ha.io/promote=b]
 
 the replaced original has no volume yet:
   about: it has no data, so servers that restart in their pods recover without a person
@@ -94,7 +94,7 @@ a later claim of a StatefulSet is restored:
       pods: { b: volume=data-1 stateful }
       sentinels: { b: idle }
       plan: [mark service halted HaltedSourcesDiffer]
-      because: [the replaced claim data-1, redis-ha.io/promote=b, redis-ha.io/promote=a]
+      because: [the replaced PVC data-1, redis-ha.io/promote=b, redis-ha.io/promote=a]
 
 an empty claim whose pod does not start:
   about: the wait ends

@@ -168,7 +168,7 @@ a new workload whose former claims were all deleted:
     - { settings: { archive: *store }, archivers: { a: idle }, plan: [order a play archive] }
     - { archivers: { a: plays=ready }, plan: *play, says: [StartedAnew] }
 
-a replaced claim may have data, and so has another source:
+a replaced PVC may have data, and so has another source:
   about: the user has restored a volume snapshot; replaced-claims.yaml has the other cases
   rounds:
     - redis: { a: replica none 900 rdb=-5s, b: replica none 400 rdb=-86400s }

@@ -223,8 +223,8 @@ function handle(options: WebhookOptions, request: FastifyRequest, reply: Fastify
   return Promise.all([claim ? readPool(namespace, claim) : undefined, toRead && readNames(options, namespace, toRead)]).then(
     ([pool, names]) => respond(options, review, reply, { started, scaled, pool, names }),
     (error: unknown) => {
-      logger.warn({ err: error, namespace, claim }, "the claims could not be read");
-      return reply.code(503).send({ error: "redis-ha could not read the claims; try again" });
+      logger.warn({ err: error, namespace, claim }, "the PVCs could not be read");
+      return reply.code(503).send({ error: "redis-ha could not read the PVCs; try again" });
     },
   );
 }

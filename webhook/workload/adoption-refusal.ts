@@ -90,9 +90,9 @@ export function sharedFolderRefusal(change: WorkloadChange, namespace: string): 
 
 function sharedProblem({ volumes, way }: SharedFolder): string {
   const problem = `spec.template: all pods would write into the same folder of volume "${volumes[0]}"`;
-  if (way.kind === "closed") return `${problem}. They cannot get a claim each, because ${way.cause}`;
+  if (way.kind === "closed") return `${problem}. They cannot get a PVC each, because ${way.cause}`;
   const choice = way.causes.length === 0 ? "" : `, but ${way.causes.join(", and ")}. Adjust the suggestion below`;
-  return `${problem}. They can get a claim each${choice}`;
+  return `${problem}. They can get a PVC each${choice}`;
 }
 
 const REMEDIES: Readonly<Record<SharedFolder["remedy"], string>> = {

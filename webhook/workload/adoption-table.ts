@@ -36,15 +36,15 @@ const OTHERWISE: AdoptionRow = { name: "any other Deployment", when: {}, way: "c
 
 /** The first row that matches applies. */
 export const ADOPTIONS: readonly AdoptionRow[] = [
-  { name: "a Deployment of one pod that can get a claim per pod", when: { storage: ["pooled"], servers: ["one"] }, way: "copy" },
+  { name: "a Deployment of one pod that can get a PVC per pod", when: { storage: ["pooled"], servers: ["one"] }, way: "copy" },
   {
-    name: "a StatefulSet of one pod that can get a claim per pod",
+    name: "a StatefulSet of one pod that can get a PVC per pod",
     when: { storage: ["ordinal"], servers: ["one"] },
     way: "copy",
     addsPod: true,
   },
   {
-    name: "another pod that saves on one claim",
+    name: "another pod that saves on one PVC",
     when: { storage: ["saved"], servers: ["one"] },
     way: "restart",
     refuses: { shared: ["copy"] },

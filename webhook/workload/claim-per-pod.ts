@@ -30,7 +30,7 @@ const CAUSES: Readonly<Record<VolumeObstacle, string>> = {
   "node-name": "the pod template has a nodeName; a nodeSelector would work",
   "needs-file": "the server starts from a file on that volume; a ConfigMap for that file would work",
 };
-const UNREAD = `redis-ha cannot read the claims here; its webhook needs the role ${SCALE_ROLE}`;
+const UNREAD = `redis-ha cannot read the PVCs here; its webhook needs the role ${SCALE_ROLE}`;
 
 /** The size that a refusal suggests if nothing shows how large the data can become. */
 const SUGGESTED_SIZE = "8Gi";
@@ -43,7 +43,7 @@ const closed = (cause: string, needsFile = false): ClaimWay => ({ kind: "closed"
 /** For a workload whose servers share a volume. */
 export function claimWayOf({ workload, template, settings, claims }: WorkloadChange): ClaimWay {
   const volume = dataVolumeOf(template);
-  if (volume === undefined) return closed("its claim is one that redis-ha has made for a single pod");
+  if (volume === undefined) return closed("its PVC is one that redis-ha has made for a single pod");
   if (volume.obstacle !== undefined) return closed(CAUSES[volume.obstacle], volume.obstacle === "needs-file");
   if (workload.firstOrdinal !== 0) return closed("the first pod must keep the volume, so spec.ordinals.start must be 0");
   if (claims === undefined) return closed(UNREAD);
@@ -64,7 +64,7 @@ export function claimWayOf({ workload, template, settings, claims }: WorkloadCha
     }
   }
   if (missing.includes("class")) {
-    const origin = volume.claim === undefined ? "the volume is no claim" : `the volume of the claim ${volume.claim} is hand-made`;
+    const origin = volume.claim === undefined ? "the volume is not a PVC" : `the volume of the PVC ${volume.claim} is hand-made`;
     const [name] = claims.classes?.names ?? [];
     if (name === undefined) return closed(`${origin}, and no storage class of the cluster provisions volumes`);
     suggested[ANNOTATION.claimClass] = name;
@@ -86,8 +86,8 @@ export function checkClaimPerPod(change: WorkloadChange): string[] {
   if (shared === undefined) return [];
   if (shared.name !== name) return problem(`the server keeps its data on volume "${shared.name}"; use that name`);
   const way = claimWayOf(change);
-  if (way.kind === "closed") return problem(`the pods cannot get claims, because ${way.cause}`);
+  if (way.kind === "closed") return problem(`the pods cannot get PVCs, because ${way.cause}`);
   const { [ANNOTATION.claimPerPod]: _, ...lacking } = { ...way.derived, ...way.suggested };
   const words = Object.entries(lacking).map(([key, value]) => `${key}=${value}`);
-  return words.length === 0 ? [] : problem(`the class or size of the claims is not known. Add for example ${words.join(" ")}`);
+  return words.length === 0 ? [] : problem(`the class or size of the PVCs is not known. Add for example ${words.join(" ")}`);
 }

@@ -60,7 +60,9 @@ function withDerived({ ownSettings }: WorkloadFacts, derived: StringMap): String
 /** Other settings mean nothing without a group, so the error lists them for removal. */
 function leftOverErrors(remaining: readonly string[]): string[] {
   if (remaining.length === 0) return [];
-  return [`to leave the group, remove in the same change: ${remaining.map((key) => `${key}-`).join(" ")}`];
+  return [
+    `to remove redis-ha from this workload, also remove in the same change: ${remaining.map((key) => `${key}-`).join(" ")}`,
+  ];
 }
 
 export function removalWarnings({ removed }: CopiedSettings): string[] {

@@ -88,7 +88,7 @@ export function followTemplate({ old, template, forbidden, isAdopting }: Update,
   return result;
 }
 
-const ONE_AT_A_TIME = `the password cannot change while a plain Redis is adopted. Keep its source as it is, and change it after the roll-out. If the password itself stays, set ${ANNOTATION.auth} to container`;
+const ONE_AT_A_TIME = `the password cannot change while a plain Redis is adopted. Keep its source as it is, and change it after the rollout. If the password itself stays, set ${ANNOTATION.auth} to container`;
 
 const sourceText = (server: ServerInPod): string => JSON.stringify([authOf(server), passwordSource(server)]);
 

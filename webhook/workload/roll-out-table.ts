@@ -69,7 +69,7 @@ export const REPLICA_ROWS: readonly ReplicaRow[] = [
     name: "a StatefulSet with too few pods for its adoption",
     when: (facts) =>
       isAdoptingStatefulSet(facts) && facts.podsForCopy !== undefined && requestedReplicas(facts) < facts.podsForCopy,
-    result: "as many as the copy needs",
+    result: "as many as the full sync needs",
     reason: "it ends a pod before it starts the successor",
     choose: ({ podsForCopy: replicas = 0 }) => ({
       replicas,
@@ -80,7 +80,7 @@ export const REPLICA_ROWS: readonly ReplicaRow[] = [
     }),
   },
   {
-    name: "a Deployment of one pod that would grow during a roll-out",
+    name: "a Deployment of one pod that would grow during a rollout",
     when: (facts) => facts.wanted > 1 && mustNotAddOldPods(facts),
     result: "1, and more afterwards",
     reason: "Kubernetes would add pods of the old template, which can be empty masters",
@@ -101,7 +101,7 @@ export const REPLICA_ROWS: readonly ReplicaRow[] = [
       replicas: 2,
       target: 1,
       warnings: [
-        "spec.replicas: redis-ha sets 2, so that a pod keeps the data during the roll-out. You can scale down afterwards",
+        "spec.replicas: redis-ha sets 2, so that a pod keeps the data during the rollout. You can scale down afterwards",
       ],
     }),
   },
@@ -137,7 +137,7 @@ const STATEFUL_SET_ROWS: readonly StrategyRow[] = [
     reason: "the pod would restart with older data, or none",
   },
   {
-    name: "a StatefulSet during its adoption, or when it gets a claim per pod",
+    name: "a StatefulSet during its adoption, or when it gets a PVC per pod",
     when: (facts) => isAdoptingStatefulSet(facts) || (facts.hasOrdinalClaims && !facts.oldStorage.hasClaimPerPod),
     requires: ALL_PODS_IN_TURN,
     warnings: onlyMemberWarnings,
@@ -154,18 +154,18 @@ const STATEFUL_SET_ROWS: readonly StrategyRow[] = [
 /** Members never share a claim of a pool, whatever the strategy. But a plain pod always mounts the original claim. */
 const POOL_ROWS: readonly StrategyRow[] = [
   {
-    name: "a pool leaves its group, with the data on the original claim",
+    name: "redis-ha is removed from a pool, with the data on the original PVC",
     when: ({ pool, isInGroup }) =>
       pool !== undefined && !isInGroup && !isInline(pool.original) && pool.record.current[0] === pool.original,
     requires: OLD_POD_FIRST_IN_POOL,
-    reason: "the plain pod mounts the same claim",
+    reason: "the plain pod mounts the same PVC",
   },
   {
-    name: "a pool leaves its group, with the data on another claim",
+    name: "redis-ha is removed from a pool, with the data on another PVC",
     when: ({ pool, isInGroup }) => pool !== undefined && !isInGroup,
     requires: NEW_POD_FIRST_IN_POOL,
     warnings: () => [
-      "spec.strategy: the way back needs RollingUpdate. Set Recreate afterwards, because plain pods share the volume",
+      "spec.strategy: the removal of redis-ha needs RollingUpdate. Set Recreate afterwards, because plain pods share the volume",
     ],
     reason: "the plain pod must copy the data",
   },
@@ -173,7 +173,7 @@ const POOL_ROWS: readonly StrategyRow[] = [
     name: "a pool that can spare a pod gets a new template",
     when: (facts) => facts.pool !== undefined && canSpareAPod(facts) && isOrWasReplacedOneByOne(facts),
     requires: ONE_BY_ONE,
-    reason: "each new pod takes over the claim of an old one, so no more claims are made",
+    reason: "each new pod takes over the PVC of an old one, so no more PVCs are made",
   },
   {
     name: "a pool with several pods, or whose data is copied",
@@ -182,16 +182,16 @@ const POOL_ROWS: readonly StrategyRow[] = [
     reason: "an old pod must stay until a new one has the data",
   },
   {
-    name: "a pool of one pod that was adopted without a copy, or has `Recreate`",
+    name: "a pool of one pod that was adopted without a full sync, or has `Recreate`",
     when: ({ pool, settings, workload }) =>
       pool !== undefined && (settings.adoption !== undefined || workload.strategy.type === "Recreate"),
     requires: OLD_POD_FIRST_IN_POOL,
-    reason: "the pod restarts on its claim",
+    reason: "the pod restarts on its PVC",
   },
   {
     name: "any other pool",
     when: ({ pool }) => pool !== undefined,
-    reason: "its pods never share a claim",
+    reason: "its pods never share a PVC",
   },
 ];
 
@@ -204,7 +204,7 @@ export const ANY_OTHER_DEPLOYMENT: StrategyRow = {
 
 const DEPLOYMENT_ROWS: readonly StrategyRow[] = [
   {
-    name: "one pod stays on a shared volume, and was adopted or has a static claim",
+    name: "one pod stays on a shared volume, and was adopted or has a static PVC",
     when: (facts) => staysOnSharedVolume(facts) && (wasAdopted(facts) || facts.hasStaticClaim),
     requires: OLD_POD_FIRST,
     reason: "two servers must not write into one folder",
@@ -226,14 +226,14 @@ const DEPLOYMENT_ROWS: readonly StrategyRow[] = [
     reason: "an old pod must stay until a new one has the data",
   },
   {
-    name: "`Recreate` with a claim",
+    name: "`Recreate` with a PVC",
     when: ({ workload, template }) => workload.strategy.type === "Recreate" && template.namesClaim,
     warnings: ({ changesTemplate }) =>
       changesTemplate ? ["spec.strategy: Recreate ends all pods of a rollout at once: use RollingUpdate to keep a master"] : [],
-    reason: "a second node may be unable to attach the claim",
+    reason: "a second node may be unable to attach the PVC",
   },
   {
-    name: "`Recreate` without a claim",
+    name: "`Recreate` without a PVC",
     when: ({ workload }) => workload.strategy.type === "Recreate",
     requires: ROLLING_UPDATE,
     reason: "all data in memory would be lost",
@@ -249,7 +249,7 @@ const DEPLOYMENT_ROWS: readonly StrategyRow[] = [
 
 export const STRATEGY_ROWS: readonly StrategyRow[] = [
   {
-    name: "a workload without any annotation, unless a pool leaves its group",
+    name: "a workload without any annotation, unless redis-ha is removed from a pool",
     when: ({ workload, transition, pool }) => !workload.optsIn && !(transition === "leave" && pool !== undefined),
     reason: "it is no longer part of a group",
   },

@@ -57,7 +57,7 @@ export const ONE_BY_ONE: RequiredStrategy = {
   name: "one by one",
   isMetBy: ({ strategy }) => isOneByOne(strategy),
   value: { type: "RollingUpdate", rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
-  warning: "spec.strategy: redis-ha sets maxSurge 0 and maxUnavailable 1, so that each new pod takes over a claim",
+  warning: "spec.strategy: redis-ha sets maxSurge 0 and maxUnavailable 1, so that each new pod takes over a PVC",
 };
 
 export const ROLLING_UPDATE: RequiredStrategy = {

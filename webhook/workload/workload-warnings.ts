@@ -60,7 +60,7 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
   const needed = Math.max(usesOwnVolume ? replicas - 1 : replicas, copiesPlainPod ? 1 : 0);
   const more = needed - siblingsOf(claims).length;
   if (more <= 0) return [];
-  const count = `${more}${usesOwnVolume ? " more" : ""} ${more === 1 ? "claim" : "claims"}`;
+  const count = `${more}${usesOwnVolume ? " more" : ""} ${more === 1 ? "PVC" : "PVCs"}`;
   const ofDefault = lacksModel(claims)
     ? "in the default storage class"
     : `like ${isInline(claims.original) ? "the others" : claims.original}`;
@@ -100,7 +100,7 @@ export function standingWarnings(change: WorkloadChange, replicas: number): stri
     );
   for (const volume of replicas > 1 ? storage.claimsBesideData : [])
     warnings.push(
-      `all pods mount the claim of volume "${volume}", which has no Redis data. Unless it is ReadWriteMany, add ${ANNOTATION.emptyDir}=${volume}`,
+      `all pods mount the PVC of volume "${volume}", which has no Redis data. Unless it is ReadWriteMany, add ${ANNOTATION.emptyDir}=${volume}`,
     );
   if (replicas > 1 && replicas < (settings.replicas ?? 0))
     warnings.push(`${ANNOTATION.replicas}: has no effect, because it replaces only a 1 in spec.replicas, and not ${replicas}`);

@@ -77,7 +77,8 @@ function lossOf(facts: GroupFacts, before: AdoptionSource, source: OutsiderFact,
   const loss = `the plain Redis has restarted during its adoption, and has lost its data: it had ${plural(before.keys, "key")}. Clients still use ${source.pod}`;
   const toGoOn = `To adopt ${source.pod} as it is, run: ${toChoose(facts, source.pod)}`;
   const copy = redisUp(facts).find(({ member, redis }) => before.copies.includes(member.pod.uid) && redis.keys > 0);
-  if (copy === undefined) return `${loss}. The group had no complete copy yet, so first restore what you need there. ${toGoOn}`;
+  if (copy === undefined)
+    return `${loss}. No pod of the group had finished its full sync, so first restore what you need there. ${toGoOn}`;
   const { name } = copy.member.pod;
-  return `${loss}. ${name} has a copy from before. ${toGoOn}. To keep that copy instead, and give up the writes since the restart, run: ${toChoose(facts, name)}`;
+  return `${loss}. ${name} has the data from before. ${toGoOn}. To keep that data instead, and give up the writes since the restart, run: ${toChoose(facts, name)}`;
 }

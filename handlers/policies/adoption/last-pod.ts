@@ -64,7 +64,9 @@ function obstacleOf(facts: GroupFacts, { redis, address, createdAt }: OutsiderFa
   if (redis.cannotSave) return "cannot write to its disk";
   const isOrdered = sameAddress(redis.master, addressOf(master.member));
   const isCopying = redis.linkUp || redis.syncing || redis.loading || master.redis.replicas.some(({ ip }) => ip === address.ip);
-  return isOrdered && !isCopying && facts.wallTime - createdAt >= CAUSES.stallMs ? "gets no copy; its log says why" : undefined;
+  return isOrdered && !isCopying && facts.wallTime - createdAt >= CAUSES.stallMs
+    ? "gets no full sync; its log says why"
+    : undefined;
 }
 
 function stalled({ group }: GroupFacts, successor: OutsiderFact, { member }: RedisMember, obstacle: string): Notice {
@@ -72,7 +74,7 @@ function stalled({ group }: GroupFacts, successor: OutsiderFact, { member }: Red
   return {
     reason: REASON.Stalled,
     message: withHelp(
-      `the way back waits: ${successor.pod}, which runs without redis-ha, ${obstacle}. ${member.pod.name} keeps the data and serves the clients`,
+      `the removal of redis-ha waits: ${successor.pod}, which runs without redis-ha, ${obstacle}. ${member.pod.name} keeps the data and serves the clients`,
       `correct the manifest, or add ${ANNOTATION.cluster} again. To give up the data, run: ${giveUp}`,
     ),
   };

@@ -49,7 +49,7 @@ const LAST: StartRow = { name: "no source has data", outcome: "pods" };
 
 export const START_TABLE: readonly StartRow[] = [
   { name: "a master or a terminating pod has keys", pods: ["running"], outcome: "pods" },
-  { name: "a replaced claim may have data, and so has another source", restored: true, outcome: "ask" },
+  { name: "a replaced PVC may have data, and so has another source", restored: true, outcome: "ask" },
   { name: "histories of the archive have diverged", archive: ["forked"], outcome: "ask" },
   { name: "a pod or plain Redis has other data than the archive", archive: ["apart"], outcome: "ask" },
   { name: "the archive began with another `from` or `from-time`", archive: ["other-source"], outcome: "ask" },

@@ -60,7 +60,7 @@ export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: 
       ? []
       : [[`${what} ${listed(claims)}`, "let a pod start on it, and scale the workload up if there is none"]];
   const choices: Choice[] = [
-    ...(server === undefined ? withoutPod("the replaced claim", unread) : [onClaim("the replaced claim", server)]),
+    ...(server === undefined ? withoutPod("the replaced PVC", unread) : [onClaim("the replaced PVC", server)]),
     ...(ownServer === undefined
       ? withoutPod("the group's own data on", ownClaims)
       : [onClaim("the group's own data on", ownServer)]),
@@ -68,7 +68,7 @@ export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: 
   ];
   return [
     name,
-    "Your choice overwrites the data on all other claims",
+    "Your choice overwrites the data on all other PVCs",
     ...choices.map(([what, command]) => `To start with ${what}: ${command}`),
   ].join(". ");
 }

@@ -46,7 +46,7 @@ function mixed({ members }: GroupFacts): Notice | undefined {
     reason: REASON.SettingsDiffer,
     message:
       `${listed(tls)} use TLS and ${listed(plain)} do not, so they cannot connect to each other. ` +
-      `Give all workloads of the group the same ${ANNOTATION.tls}, or undo the roll-out; docs/tls.md says how a running group gets TLS`,
+      `Give all workloads of the group the same ${ANNOTATION.tls}, or undo the rollout; docs/tls.md says how a running group gets TLS`,
   };
 }
 
@@ -61,7 +61,7 @@ function renamed({ members }: GroupFacts): Notice | undefined {
     reason: REASON.SettingsDiffer,
     message:
       `the pods have different values for ${ANNOTATION.masterName}. Sentinels with different names cannot elect a master together. ` +
-      "Give all workloads of the group the same value, or undo the roll-out",
+      "Give all workloads of the group the same value, or undo the rollout",
   };
 }
 

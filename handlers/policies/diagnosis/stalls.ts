@@ -71,7 +71,7 @@ function keepMessage(before: RepeatedMessage | undefined, now: RepeatedMessage):
 /** An adoption ends with the group's first master. A master that leaves gives its data to the plain Redis instead. */
 function moveOfData({ facts, found }: Context): string {
   const isLeaving = facts.leaving !== undefined || (found.kind === "confirmed" && found.member.pod.terminating);
-  return isLeaving ? "the way back" : "the adoption";
+  return isLeaving ? "the removal of redis-ha" : "the adoption";
 }
 
 const ofWait = (context: Context, { reason, message }: Notice): RepeatedMessage => ({
@@ -213,7 +213,7 @@ function ofCopy(facts: GroupFacts, { pod }: MemberFact, redis: RedisUp, progress
       : { kind: "detached", words: "it does not replicate from the master", help: log };
   const copy = (kind: string, words: string, help: string): Cause => ({
     kind,
-    words: `its copy from ${source.pod} ${words}`,
+    words: `its full sync from ${source.pod} ${words}`,
     help,
   });
   if (redis.linkUp) return copy("behind", "does not catch up", ADVICE.letReplicaCatchUp().text);
@@ -236,13 +236,13 @@ export function whyCopyFails({ pod, redis }: CopySource, copies: number): Cause 
   if (saveFailed)
     return {
       kind: "snapshot",
-      words: "fails, because that pod cannot make a snapshot (rdb_last_bgsave_status:err)",
+      words: "fails, because that pod cannot save an RDB file (rdb_last_bgsave_status:err)",
       help: ADVICE.allowSnapshot(pod).text,
     };
   if (copies < 2) return undefined;
   return {
     kind: "repeats",
-    words: `begins again and again. Usually the writes during the copy exceed ${withValue("client-output-buffer-limit", redis)}, or the replica's disk is full. The servers' logs say which`,
+    words: `begins again and again. Usually the writes during the full sync exceed ${withValue("client-output-buffer-limit", redis)}, or the replica's disk is full. The servers' logs say which`,
     help: ADVICE.raiseReplicaBuffer(pod).text,
   };
 }

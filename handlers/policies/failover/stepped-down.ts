@@ -86,7 +86,7 @@ export function waitForLastHistory(facts: GroupFacts, master: MemberFact | undef
   if (master?.redis?.state !== "timeout" || out.length === 0) return NOTHING;
   const { name } = master.pod;
   const message =
-    `master ${nameOf(master)} does not answer. redis-ha does not promote ${listed(out.map(({ pod }) => pod.name))}, which were cut off or in a full copy and lack its writes. ` +
+    `master ${nameOf(master)} does not answer. redis-ha does not promote ${listed(out.map(({ pod }) => pod.name))}, which were cut off or in a full sync and lack its writes. ` +
     `If ${name} is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or give up these writes, and choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }

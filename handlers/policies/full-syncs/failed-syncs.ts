@@ -41,7 +41,7 @@ export const failedCopies: Policy = ({ facts, found, memory }) => {
     const message =
       limit === undefined
         ? cannotLoad(facts, { member, redis }, found)
-        : withHelp(`pod ${member.pod.name} gets no data: its copy from the master ${master} ${limit.words}`, limit.help);
+        : withHelp(`pod ${member.pod.name} gets no data: its full sync from the master ${master} ${limit.words}`, limit.help);
     return { reason: REASON.CopyFailed, message, pods: [member.pod.name] };
   });
   return { actions: [], notices, memory: { fullSyncCounts: waiting.length === 0 ? undefined : { master: runId, baseline } } };
@@ -51,7 +51,7 @@ type Master = FoundMaster & { readonly kind: "confirmed" };
 
 function cannotLoad(facts: GroupFacts, replica: RedisMember, master: Master): string {
   const cause =
-    `pod ${replica.member.pod.name} copies the data of the master ${master.member.pod.name} again and again, and cannot load it. ` +
+    `pod ${replica.member.pod.name} repeats its full sync from the master ${master.member.pod.name} again and again, and cannot load the data. ` +
     `The pod runs ${replica.redis.version}, which probably cannot read the data of ${master.redis.version} on the master. ` +
     "The group continues with its other pods";
   return withHelp(cause, versionAdvice(facts, replica, master).text);

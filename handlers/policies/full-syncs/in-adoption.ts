@@ -55,7 +55,10 @@ export function withinMemory(context: Context, outsider: OutsiderFact, plain: Re
     if (why) return blocked(facts, `${outsider.pod} keeps serving, because ${why}`, followers);
     const isMeasured = history.rates.length >= COPIES.samples.least || freeBytes(source) >= source.usage.bytes;
     if (mustBegin && followers.length === 0 && !isMeasured)
-      return waiting(REASON.Adopting, `redis-ha measures the writes of ${outsider.pod}, to see whether a copy has room`);
+      return waiting(
+        REASON.Adopting,
+        `redis-ha measures the writes of ${outsider.pod}, to see whether it has enough memory for a full sync`,
+      );
     // The comparison of the two servers would take a change that the Service does not show yet for the user's.
     if (memory.unrecordedTuning !== undefined && tuned.memory?.unrecordedTuning !== undefined)
       return waiting(REASON.Adopting, "redis-ha records its settings on the master Service");

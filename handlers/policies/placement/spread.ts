@@ -122,7 +122,7 @@ function otherWork({ facts, notices = [] }: Context, layout: Layout, settled: bo
   const warning = notices.find(({ reason }) => UNSAFE.has(reason));
   const cordoned = layout.pods.find(({ pod }) => pod.nodeGoing);
   const waits: readonly (readonly [boolean, string])[] = [
-    [isMixed(layout), "finish the roll-out"],
+    [isMixed(layout), "finish the rollout"],
     [cordoned !== undefined, `drain or uncordon node ${cordoned?.node}`],
     [warning !== undefined, `remove the cause of the warning ${warning?.reason}`],
     [failedCreate !== undefined, "let the workload create pods again"],

@@ -149,7 +149,7 @@ function promoteFirst({ facts }: Context, chosen: RedisMember): Step {
 }
 
 function whyNot(members: readonly MemberFact[]): string {
-  if (members.length === 0) return "the group has no redis pod yet, only sentinels";
+  if (members.length === 0) return "no Redis pod of the group runs";
   if (members.every(({ pod }) => pod.role === "replica")) {
     return "all redis pods have role replica; a pod with role master or auto is needed as first master";
   }

@@ -20,7 +20,7 @@ export function newestClaim(facts: GroupFacts): string | undefined {
 /** Says why none of these servers may become master yet. */
 export function awaitedClaim(facts: GroupFacts, up: readonly RedisMember[]): string | undefined {
   const runsOn = (claim: string | undefined): boolean => up.some(({ member }) => member.pod.volume === claim);
-  if (facts.pool === "unread") return "redis-ha reads the claims of the group";
+  if (facts.pool === "unread") return "redis-ha reads the PVCs of the group";
   const claim = newestClaim(facts);
   // A pod without a claim belongs to a roll-out to or from an emptyDir, which the pool knows nothing about.
   if (claim === undefined || runsOn(claim) || runsOn(undefined)) return undefined;
@@ -28,7 +28,7 @@ export function awaitedClaim(facts: GroupFacts, up: readonly RedisMember[]): str
   const help = facts.members.some(({ pod }) => pod.volume === claim)
     ? "Let its pod start"
     : ADVICE.freePodForClaim(facts.group.namespace).text;
-  return `the claim ${claim} has the newest data, and no server of the group runs on it. ${help}. To give up that data: ${toChoose(facts)}`;
+  return `the PVC ${claim} has the newest data, and no server of the group runs on it. ${help}. To give up that data: ${toChoose(facts)}`;
 }
 
 /** Leaves out the servers that have only loaded a claim which a master had left behind. They may have keys that it deleted. */

@@ -210,7 +210,7 @@ function haltIfManual({ facts, best, record }: RankedOutage): Step | undefined {
 
 function startAnew(ranked: RankedOutage): Step | undefined {
   if (!hasStartedOver(ranked.facts)) return undefined;
-  const message = `the workload is new, and the claims of the former one were deleted, also ${lastVolume(ranked.record)}. The group starts without their data`;
+  const message = `the workload is new, and the PVCs of the former one were deleted, also ${lastVolume(ranked.record)}. The group starts without their data`;
   return saying([{ reason: REASON.StartedAnew, message }], promoteBest(ranked));
 }
 
@@ -285,7 +285,7 @@ function haltIfPerhapsEmptied(ranked: RankedOutage): Step | undefined {
   const step = halted(
     facts,
     REASON.HaltedSourcesDiffer,
-    `the last master's snapshot on ${last} has no keys, and ${other} has older data with keys. ` +
+    `the last master's RDB file on ${last} has no keys, and ${other} has older data with keys. ` +
       `If clients have deleted these keys, start empty: ${toChoose(facts, last)} ; or to bring them back: ${toChoose(facts, other)}`,
   );
   return { ...step, actions: [...step.actions, ...up.flatMap(readyWhileWaiting)] };

@@ -33,7 +33,7 @@ function unusedRestore(facts: GroupFacts): Notice[] {
   const replaced = knownPool(facts)?.replaced;
   if (replaced?.hasDataSource !== true || facts.members.some(({ pod }) => pod.volume === replaced.name)) return [];
   const message =
-    `the claim ${replaced.name} was restored while the group runs, and the next pod on it overwrites its data. ` +
+    `the PVC ${replaced.name} was restored while the group runs, and the next pod on it overwrites its data. ` +
     "To start from that data, scale the workload to 0 and back";
   return [{ reason: REASON.SourcePassedOver, message }];
 }
@@ -134,7 +134,7 @@ export function awaitReplacedClaims({ facts, memory }: Context): Step | undefine
   );
   if (awaited.length === 0) return undefined;
   const message =
-    `the claim ${listed(replaced.map(({ name }) => name))} was replaced, and may have restored data. ` +
+    `the PVC ${listed(replaced.map(({ name }) => name))} was replaced, and may have restored data. ` +
     `redis-ha waits for a server on ${listed(awaited)} before it chooses a master`;
   return waiting(REASON.WaitingForPods, message, redisUp(facts).flatMap(readyWhileWaiting));
 }

@@ -83,7 +83,7 @@ export const withoutCopy: Policy = ({ facts, found, memory }) => {
 const noCopy = ({ pod }: MemberFact): Notice => ({
   reason: REASON.WritesWithoutCopy,
   message: withHelp(
-    `no replica has the data of master ${pod.name}. It goes on taking writes, which have no copy until a replica has caught up. No failover is possible meanwhile`,
-    `wait until a replica has finished its copy. To refuse such writes instead, set ${ANNOTATION.durability}: replicated`,
+    `no replica has the data of master ${pod.name}. It goes on taking writes, which exist nowhere else until a replica has caught up. No failover is possible meanwhile`,
+    `wait until a replica has finished its full sync. To refuse such writes instead, set ${ANNOTATION.durability}: replicated`,
   ),
 });

@@ -104,7 +104,7 @@ export const identity: Policy = (context): Step => {
     });
   const duplicate = withDuplicateId[0];
   if (duplicate === undefined) return NOTHING;
-  const message = `sentinel ${duplicate.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the identity of slot ${duplicate.member.pod.slot}`;
+  const message = `sentinel ${duplicate.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the group's sentinel ID number ${duplicate.member.pod.slot}`;
   return restartSentinel(facts, duplicate.member, message);
 };
 
@@ -124,7 +124,7 @@ function takeOverDeadVotes({ facts, found }: Context): Step {
   });
   if (late === undefined) return NOTHING;
   const { pod } = late.member;
-  const message = `a sentinel that no longer exists still counts as a voter, and blocks the failover. redis-ha restarts sentinel ${pod.name} with the identity of slot ${pod.slot}, so that it takes over that vote`;
+  const message = `a sentinel that no longer exists still counts as a voter, and blocks the failover. redis-ha restarts sentinel ${pod.name} with the group's sentinel ID number ${pod.slot}, so that it takes over that vote`;
   return restartSentinel(facts, late.member, message);
 }
 

@@ -53,7 +53,7 @@ function cause(context: Context): string | undefined {
   if (pod.orphan) return `pod ${pod.name} was deleted by force while its redis still runs`;
   if (pod.terminating) return `pod ${pod.name} is being deleted`;
   if (isEnding(found.member)) return `the kubelet is stopping the Redis container of ${pod.name}`;
-  if (request(context) !== undefined) return "a user requested a hand-over";
+  if (request(context) !== undefined) return "a user requested a switchover";
   if (found.redis.cannotSave) return `${pod.name} can't save to its disk and refuses writes`;
   if (pod.nodeGoing) return `node ${pod.node ?? "?"} is cordoned or deleted`;
   return undefined;
@@ -170,7 +170,7 @@ export const handover: Policy = (context): Step => {
   if (watching.length < needed) {
     return impossible(
       context,
-      `${why}, but a hand-over needs the votes of ${needed} sentinels, and only ${watching.length} can vote`,
+      `${why}, but a switchover needs the votes of ${needed} sentinels, and only ${watching.length} can vote`,
       asked !== undefined,
     );
   }

@@ -32,7 +32,7 @@ function scaledDown(facts: GroupFacts): Notice | undefined {
 export function unstartedMessage(facts: GroupFacts, { claim, workload, neededReplicas }: UnstartedVolume): string {
   const replicas = Math.max(neededReplicas, workload.annotated ?? 0);
   return (
-    `the newest data is on the claim ${claim}, and no pod will start on it: ${whoScaled(workload)}. ` +
+    `the newest data is on the PVC ${claim}, and no pod will start on it: ${whoScaled(workload)}. ` +
     `To start that pod: ${toScale(facts, workload, replicas)} ; or to give up its data: ${toChoose(facts)}`
   );
 }

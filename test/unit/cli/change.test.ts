@@ -28,7 +28,7 @@ function statusOf(situation: Situation | undefined, halted?: Notice): GroupStatu
 
 const handover = (startedAt: string, from: string, to: string): Timeline => ({
   kind: "handover",
-  cause: "a user requested a hand-over",
+  cause: "a user requested a switchover",
   startedAt,
   from,
   to,
@@ -172,7 +172,7 @@ describe("history", () => {
     const found = changes([handover("2026-01-01T03:00:00Z", "a", "b")], records);
     expect(renderHistory(found, PLAIN, false).join("\n")).toMatchInlineSnapshot(`
       "WHEN                  KIND        MASTER    REASON        TOOK     WRITE PAUSE  OUTCOME  CAUSE
-      2026-01-01T03:00:00Z  switchover  a → b     HandedOver    260 ms   250 ms       done     a user requested a hand-over
+      2026-01-01T03:00:00Z  switchover  a → b     HandedOver    260 ms   250 ms       done     a user requested a switchover
       2026-01-01T02:00:00Z  failover    b → a     FailedOver    unknown  -            done     the master was lost
       2026-01-01T01:00:00Z  bootstrap   none → b  Bootstrapped  unknown  -            done     the group started"
     `);

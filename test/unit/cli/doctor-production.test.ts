@@ -150,9 +150,9 @@ test.each<[manifest: string, status: Partial<PrintedPod>, level: string | undefi
   [EXAMPLE, { appendOnly: false, lastSaveSeconds: 40 }, "hint", "its last save took 40 s", 120],
   [EXAMPLE, { appendOnly: false, lastSaveSeconds: 100 }, "warning", "its last save took 100 s", 240],
   [EXAMPLE, { appendOnly: false, memory: { usedBytes: 5e9 } }, "warning", "takes about 100 s", 240],
-  [EXAMPLE, { appendOnly: false, saves: false, lastCopySeconds: 70 }, "warning", "its last copy took 70 s", 180],
-  [NO_VOLUMES, { lastSaveSeconds: 30, lastCopySeconds: 70 }, "warning", "its last copy took 70 s", 180],
-  [NO_VOLUMES, { lastSaveSeconds: 40 }, "warning", "a copy of its data takes about 80 s", 180],
+  [EXAMPLE, { appendOnly: false, saves: false, lastCopySeconds: 70 }, "warning", "its last full sync took 70 s", 180],
+  [NO_VOLUMES, { lastSaveSeconds: 30, lastCopySeconds: 70 }, "warning", "its last full sync took 70 s", 180],
+  [NO_VOLUMES, { lastSaveSeconds: 40 }, "warning", "a full sync of its data takes about 80 s", 180],
 ])("doctor compares the grace period with the last save and copy (%#)", (manifest, status, level, source = "", seconds = 0) => {
   const findings = (text: string): unknown[] => {
     const facts = factsOf(text);

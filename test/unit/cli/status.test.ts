@@ -25,7 +25,7 @@ const HEALTHY: Situation = {
 
 const TIMELINE: Timeline = {
   kind: "handover",
-  cause: "a user requested a hand-over",
+  cause: "a user requested a switchover",
   startedAt: new Date(START).toISOString(),
   from: "b",
   to: "a",
@@ -89,7 +89,7 @@ describe("from the handlers' view", () => {
         sentinels  3 of 3 answer, 2 are needed to elect a master
 
         last change  switchover b → a, 60 s ago (2026-01-01T00:00:00.000Z), done
-          because  a user requested a hand-over
+          because  a user requested a switchover
           paused      1.5 ms  writes are paused
           routed      1.25 s  new connections lead to the new master"
     `);

@@ -109,13 +109,13 @@ describe("a stall", () => {
     const received = (time: string, bytes: number): Round => at(time, { c: { master_sync_read_bytes: bytes } });
     const saved = at("100s", { a: { current_save_keys_processed: 5 } });
     const rounds = play(at("0s", {}), saved, received("200s", 10), received("300s", 20), received("360s", 20));
-    expect(rounds.map(({ warnings }) => warnings)).toEqual([[], [], [], [], one(/Stalled.*copy from a has stopped/)]);
+    expect(rounds.map(({ warnings }) => warnings)).toEqual([[], [], [], [], one(/Stalled.*full sync from a has stopped/)]);
     expect(rounds.map(({ plan }) => plan.state)).toEqual(["ok", "ok", "ok", "ok", "degraded"]);
   });
 
   test.each([
-    [{ rdb_last_bgsave_status: "err" }, /cannot make a snapshot/],
-    [{ maxclients: 10, connected_clients: 10 }, /copy from a gets "ERR max number/],
+    [{ rdb_last_bgsave_status: "err" }, /cannot save an RDB file/],
+    [{ maxclients: 10, connected_clients: 10 }, /full sync from a gets "ERR max number/],
   ])("a copy that a limit of the master stops: %o", (a, words) => {
     const [, late] = warningsOf({ ...COPYING, info: { a } }, { ...COPYING, info: { a }, at: "60s" });
     expect(late).toContainEqual(expect.stringMatching(words));
@@ -131,7 +131,7 @@ describe("a stall", () => {
 
   test("a probe that fails only because the replica has no data is not blamed", () => {
     const round = { ...COPYING, status: container({ state: { running: {} } }) };
-    expect(warningsOf(round, { ...round, at: "60s" })).toEqual([[], one(/copy from a has stopped/)]);
+    expect(warningsOf(round, { ...round, at: "60s" })).toEqual([[], one(/full sync from a has stopped/)]);
   });
 
   test("a refused pod is reported until the controller stops trying", () => {

@@ -83,7 +83,7 @@ test.for([
 
 test.for([
   ["the adoption", ADOPTION],
-  ["the way back", WAY_BACK],
+  ["the removal of redis-ha", WAY_BACK],
 ] as const)("a first rewrite stalls %s only when it stands still", ([name, situation]) => {
   const slow = { "0s": saved(1), "4m": saved(1025), "8m": saved(2049), "12m": saved(2049) };
   expect(play(situation, slow)).toMatchObject({

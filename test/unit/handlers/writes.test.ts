@@ -124,12 +124,12 @@ describe("an intended condition", () => {
   };
 
   test.each<[string, Round, RegExp]>([
-    ["adopting", ADOPTION, /clients still use p, and pod a copies the data/],
+    ["adopting", ADOPTION, /clients still use p, and pod a is in a full sync/],
     ["adopting", { ...ADOPTION, leading: false }, /clients still use p/],
     ["adopting", GROWING, /a has taken over, and 2 of 3 pods have the data/],
     ["stopped", ENDING, /the last pods are terminating: a/],
     ["stopped", STOPPED, /scaled to 0/],
-    ["leaving", { ...ENDING, outside: { p: "replica a 0 syncing" } }, /pod p, which runs without redis-ha, copies/],
+    ["leaving", { ...ENDING, outside: { p: "replica a 0 syncing" } }, /pod p, which runs without redis-ha, is in a full sync/],
     ["left", { ...STOPPED, workloadsWant: "plain-pods" }, /runs without redis-ha again/],
   ])("%s shows its progress, and advises no repair (%#)", async (condition, round, progress) => {
     const view = viewAfter(round);

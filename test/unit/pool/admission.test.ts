@@ -43,7 +43,7 @@ function update(old: JsonObject, next: JsonObject, pool: Pool = NEW): InjectResu
 test("the one command copies, names the claims, and leaves the template's volume alone", () => {
   const { errors, warnings, stored, strategy } = update(running(FILE), annotated(FILE, THREE));
   expect([errors, strategy, originalClaimOf(stored)]).toEqual([[], COPIES, "cache"]);
-  expect(warnings.join()).toContain("2 more claims of 1Gi like cache");
+  expect(warnings.join()).toContain("2 more PVCs of 1Gi like cache");
   const changed = annotated(plainWorkload(ON_CLAIM, { image: "redis:8" }), THREE);
   expect(update(running(stored, 3), changed).strategy).toMatchObject({ rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } });
 });

@@ -90,7 +90,7 @@ function podOf(workload: JsonObject, name: string, pool?: Pool): Pod {
 }
 
 test("an adoption prints the values that it sets", () => {
-  const { warnings } = annotate(settled(plainWorkload({ ...MEMORY, strategy: "Recreate" })), THREE);
+  const { warnings } = annotate(settled(plainWorkload({ ...MEMORY, strategy: "Recreate" })), THREE, cluster(ORIGINAL));
   expect(warnings.at(-1)).toContain("spec.strategy=RollingUpdate (maxSurge 1, maxUnavailable 0)");
 });
 
@@ -105,7 +105,7 @@ describe.for(SPECIAL_CASES.map((one) => [one.name, one] as const))("%s", ([, one
     expect(ofPods(stored)).toEqual({ cluster: "cache", replicas: "3", adoption: "copy", ...one.derived });
     expect(warnings).toEqual([
       expect.stringContaining("copies the data and takes over, and the group gets 3 pods"),
-      ...(one.newClaims > 0 ? [expect.stringMatching(`makes ${one.newClaims}( more)? claims of 1Gi`)] : []),
+      ...(one.newClaims > 0 ? [expect.stringMatching(`makes ${one.newClaims}( more)? PVCs of 1Gi`)] : []),
       ...ofOneNode,
       expect.stringContaining("Follow it with: redis-ha -n shop status cache --watch"),
     ]);
@@ -212,7 +212,7 @@ describe("a StatefulSet with one claim", () => {
     const keeper = new OrdinalClaims({ kube, group: { namespace: "shop", cluster: "cache" }, say: (_, text) => said.push(text) });
     for (let round = 0; round < 2; round += 1) await keeper.round([podOf(group(), "cache-1")]);
     expect(items.slice(1).map(({ spec }) => spec?.storageClassName)).toEqual(made);
-    expect(said[0]).toContain(made.length > 0 ? "created the claim cache-1-redis-ha of 1Gi" : ANNOTATION.claimClass);
+    expect(said[0]).toContain(made.length > 0 ? "created the PVC cache-1-redis-ha of 1Gi" : ANNOTATION.claimClass);
   });
 });
 
@@ -285,8 +285,8 @@ describe("a claim beside the data folder", () => {
   });
 
   test.for<[JsonObject, string]>([
-    [{ args: ["--logfile", "/srv/elsewhere/log"] }, "all pods mount the claim"],
-    [{ image: "shop/redis:7" }, "2 more claims"],
+    [{ args: ["--logfile", "/srv/elsewhere/log"] }, "all pods mount the PVC"],
+    [{ image: "shop/redis:7" }, "2 more PVCs"],
   ])("is not given up by %j", ([server, warning]) => {
     const { errors, warnings, stored } = annotate(
       settled(fileOf({ ...one, server: { ...one.server, ...server } })),

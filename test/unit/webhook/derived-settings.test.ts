@@ -176,7 +176,7 @@ test("a password that the user has named stays", () => {
 });
 
 test("the change that adopts cannot change the password too", () => {
-  expect(update(workload(inSecret("one")), workload(inSecret("two"), GROUP)).errors.join()).toContain("after the roll-out");
+  expect(update(workload(inSecret("one")), workload(inSecret("two"), GROUP)).errors.join()).toContain("after the rollout");
 });
 
 test.for([{ [ANNOTATION.expose]: "NodePort" }, { [ANNOTATION.auth]: "generated" }])(

@@ -25,7 +25,7 @@ test.each(workloads)("$file: $name", ({ object }) => {
   const result = injectWorkload(object, withAssumedPool(object, contextAt()));
   const asked = at(object, "spec", "template", "metadata", "annotations") as JsonObject;
   const warnings = ANNOTATION.replicas in asked ? [expect.stringContaining(ANNOTATION.replicas)] : [];
-  if (originalClaimOf(object) !== undefined) warnings.push(expect.stringContaining("2 more claims"));
+  if (originalClaimOf(object) !== undefined) warnings.push(expect.stringContaining("2 more PVCs"));
   expect(result).toMatchObject({ errors: [], warnings });
   const template = at(apply(object, result), "spec", "template") as JsonObject;
   const pod = injectPod(template, contextAt());
