@@ -57,14 +57,17 @@ async function scalePastUnreadyPod(cache: Cache, podManagementPolicy: string): P
   await cache.expectKeys();
 }
 
-/** @param args give `user` the password in the variable PASSWORD */
+/** @param args give `user` its password, from the variable PASSWORD or from the file /acl/users */
 async function rollPasswordBack(cache: Cache, user: string, args: readonly string[]): Promise<void> {
   const loginWith = (password: string): string[] => ["--user", user, "--pass", password];
   const logsIn = probe(`redis-cli auth ${user} "$PASSWORD" | grep -x OK`);
   const release = (value: string): Manifest => ({
     annotations: user === "default" ? { ...IN_GROUP, [ANNOTATION.auth]: "container" } : IN_GROUP,
-    server: { args, env: [{ name: "PASSWORD", value }], ...logsIn },
+    server: { args, env: [{ name: "PASSWORD", value }], volumeMounts: [{ name: "acl", mountPath: "/acl" }], ...logsIn },
+    pod: { volumes: [{ name: "acl", secret: { secretName: value } }] },
   });
+  for (const value of ["first", "second"])
+    await cache.kubectl("create", "secret", "generic", value, `--from-literal=users=user ${user} on >${value} ~* &* +@all`);
   const expectOnly = async (valid: string, refused: string): Promise<void> => {
     cache.login = loginWith(valid);
     await cache.expectKeys();
@@ -83,6 +86,7 @@ async function rollPasswordBack(cache: Cache, user: string, args: readonly strin
 }
 
 const APP = ["--user", "app", "on", ">$(PASSWORD)", "~*", "+@all"];
+const ACL_FILE = ["--aclfile", "/acl/users"];
 const REQUIREPASS = ["--requirepass", "$(PASSWORD)"];
 
 sideBySide("the way back", 2, {
@@ -105,6 +109,7 @@ sideBySide("the way back", 2, {
 
   "the password of an ACL user, Deployment": (cache) => rollPasswordBack(cache, "app", APP),
   "the password of an ACL user, StatefulSet": (space) => rollPasswordBack(space.other("statefulset"), "app", APP),
+  "the password of default in an ACL file": (space) => rollPasswordBack(space.other("statefulset"), "default", ACL_FILE),
   "the password of requirepass, Deployment": (cache) => rollPasswordBack(cache, "default", REQUIREPASS),
   "the password of requirepass, StatefulSet": (space) => rollPasswordBack(space.other("statefulset"), "default", REQUIREPASS),
 });

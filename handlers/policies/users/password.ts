@@ -64,6 +64,13 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
     const superfluous = unneeded.filter((one) => login.accepts.includes(one));
     if (superfluous.length > 0) steps.push({ kind: "refuse", login, passwords: superfluous });
   }
+  // A pod that has started with the new password shows that the user's own rules have it now. The old pods must accept it
+  // too, or the rollout that brings them those rules could not go on.
+  const withOwnRules = logins.filter(({ userDecides }) => userDecides);
+  const isRollingOut = withOwnRules.some(({ startedWith, accepts }) => startedWith === wanted && accepts.includes(wanted));
+  const refusing = withOwnRules.filter(({ accepts }) => !accepts.includes(wanted));
+  const outdated = refusing.filter(({ startedWith }) => isRollingOut && startedWith !== wanted);
+  for (const login of outdated) steps.push({ kind: "accept", login, passwords: [wanted] });
   // The newest password first.
   const byAge = [wanted, ...others];
   // Switch to a newer password only when all servers answer, because an unreachable server might not accept it.
@@ -94,6 +101,6 @@ export function planPassword<L extends Login>(facts: PasswordFacts<L>): Password
     inUse,
     over: unneeded.filter((one) => managed.every(({ accepts }) => !accepts.includes(one))),
     waitingFor: logins.filter(({ startedWith }) => startedWith !== undefined && needed.includes(startedWith)),
-    blockedBy: logins.filter(({ userDecides, accepts }) => userDecides && !accepts.includes(wanted)),
+    blockedBy: refusing.filter((login) => !outdated.includes(login)),
   };
 }

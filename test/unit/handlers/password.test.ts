@@ -128,6 +128,14 @@ describe("the next steps", () => {
     expect(plan.blockedBy.map(({ pod }) => pod)).toEqual(["a"]);
     expect(stepTexts(plan)).toEqual(["b use old"]);
   });
+
+  test("once a pod has started with the new password in the user's own rules, the old pods accept it too", () => {
+    const replaced = login("b", { userDecides: true, startedWith: "new", accepts: ["new"], uses: "new" });
+    const plan = planPassword({ ...facts, logins: [login("a", { userDecides: true }), replaced] });
+    expect([stepTexts(plan), plan.blockedBy]).toEqual([["a accept new"], []]);
+    const next = planPassword({ ...facts, logins: [login("a", { ...both, userDecides: true }), replaced] });
+    expect(stepTexts(next)).toEqual(["a use new"]);
+  });
 });
 
 /** A simulated container. It gets the Secret's current password when it starts. */
