@@ -3,23 +3,24 @@ import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { absolute, stepTime } from "../model/format.ts";
 import { chartOf, type StepChart } from "../model/timeline-steps.ts";
-import { kindOf, spaced } from "../model/words.ts";
+import { spaced, titleOf } from "../model/words.ts";
 import type { GroupDetail } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
 import { podName, when } from "./elements.ts";
 
-export function changesView({ changes }: GroupDetail, now: number): Piece {
+export function changesView(group: GroupDetail, now: number): Piece {
+  const { changes } = group;
   return h(
     "section",
     { class: "card", "aria-labelledby": "changes" },
     h("h2", { id: "changes" }, "Changes of master, step by step"),
     changes.length === 0
       ? h("p", { class: "quiet" }, "No change of master is recorded.")
-      : changes.map((change, at) => changeView(change, at === 0, now)),
+      : changes.map((change, at) => changeView(change, titleOf(change, group), at === 0, now)),
   );
 }
 
-function changeView(change: Timeline, open: boolean, now: number): Piece {
+function changeView(change: Timeline, title: string, open: boolean, now: number): Piece {
   const chart = chartOf(change);
   return h(
     "details",
@@ -29,7 +30,7 @@ function changeView(change: Timeline, open: boolean, now: number): Piece {
       "summary",
       {},
       h("span", { class: "fold", "aria-hidden": "true" }),
-      h("span", { class: "change-kind" }, kindOf(change.kind)),
+      h("span", { class: "change-kind" }, title),
       h(
         "span",
         { class: "change-way mono" },
@@ -39,18 +40,18 @@ function changeView(change: Timeline, open: boolean, now: number): Piece {
       h("span", { class: "quiet" }, when(Date.parse(change.startedAt), now)),
     ),
     h("p", { class: "quiet" }, `${change.cause}${change.outcome === "done" ? "" : ` (${change.outcome})`}`),
-    chartView(chart, change),
+    chartView(chart, change, title),
   );
 }
 
-function chartView({ bars, ticks, total }: StepChart, change: Timeline): Piece {
+function chartView({ bars, ticks, total }: StepChart, change: Timeline, title: string): Piece {
   return h(
     "table",
     { class: "steps" },
     h(
       "caption",
       { class: "hidden" },
-      `Steps of the ${kindOf(change.kind).toLowerCase()} at ${absolute(Date.parse(change.startedAt))}, ${stepTime(total)} in all`,
+      `Steps of the ${title.toLowerCase()} at ${absolute(Date.parse(change.startedAt))}, ${stepTime(total)} in all`,
     ),
     h(
       "thead",

@@ -39,7 +39,9 @@ export function verdictOf(group: GroupDetail, news: readonly NewsItem[]): Verdic
   const risks = (group.intended === undefined ? (group.survival?.risks ?? []) : []).map(
     ({ level, message, help }): Note => ({ reason: REASON_OF[level], level, message: withHelp(message, help) }),
   );
-  const own = group.notes.filter(({ reason }) => group.intended === undefined || reason !== REASON.WaitingForPods);
+  const isExpected = ({ reason }: Note): boolean =>
+    reason === REASON.ArchiveRecording || (group.intended !== undefined && reason === REASON.WaitingForPods);
+  const own = group.notes.filter((note) => !isExpected(note));
   const notes = [...own, ...risks].sort((a, b) => RANK[a.level] - RANK[b.level]);
   const work = (group.work ?? []).map((one) => ({ text: sentence(workText(one, duration)), percent: one.percent }));
   const common = { work, state: wordOf(group), headline: headlineOf(group), advice: adviceFor(group), notes };

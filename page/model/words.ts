@@ -1,10 +1,12 @@
 /** Words, colours and shapes of states and reasons. No state is shown by colour alone. Pure. */
 
 import { REASON } from "../../model/reasons.ts";
+import { timelineOfRecord } from "../../model/status/change-reason.ts";
 import type { Down, GroupState } from "../../model/status/status.ts";
+import type { Timeline } from "../../model/status/timeline.ts";
 import { type Intended, refusalOf } from "../../model/status/writes.ts";
 import { isAtRisk } from "../../model/workloads/survival.ts";
-import type { GroupRow } from "../wire.ts";
+import type { GroupDetail, GroupRow } from "../wire.ts";
 
 export type Tone = "ok" | "busy" | "warn" | "bad" | "mute";
 /** Each state has its own symbol, so it can be recognised without colour. Only `STALE` and `unknown` share a symbol. */
@@ -82,12 +84,22 @@ export const because = (reason: string): string => BECAUSE[reason] ?? `${reason}
 const KIND: Readonly<Record<string, string>> = {
   failover: "Failover",
   handover: "Hand-over",
-  recovery: "Recovery after a total outage",
   bootstrap: "First master",
   sentinel: "Failover by Sentinel",
 };
 
-export const kindOf = (kind: string): string => KIND[kind] ?? kind;
+const RECOVERY: Readonly<Record<string, string>> = {
+  [REASON.Recovered]: "Recovery after a total outage",
+  [REASON.Restored]: "Restore",
+  [REASON.RestoreFailed]: "Return to the data from before a restore",
+};
+
+/** The timeline of a restore has the kind "recovery". Only its master record tells the two apart. */
+export function titleOf(change: Timeline, { record, history }: Pick<GroupDetail, "record" | "history">): string {
+  if (change.kind !== "recovery") return KIND[change.kind] ?? change.kind;
+  const own = [record, ...history].find((one) => one !== undefined && timelineOfRecord(one, [change]) !== undefined);
+  return RECOVERY[own?.reason ?? ""] ?? "Recovery or restore";
+}
 
 const DOWN: Readonly<Record<Down["state"], string>> = {
   refused: "refuses connections",

@@ -75,3 +75,19 @@ problems of the archive are reported:
     - { archivers: { b: null, c: null }, plan: [], says: [] }
     - { at: 30s, plan: [], says: [ArchiveFailing], because: [does not answer] }
     - { redis: { b: refused, c: refused }, plan: [], says: [ArchiveNoReplica] }
+
+the gap of a requested restore is no warning:
+  about: a later gap is one, and so is that of a restore after an outage
+  rounds:
+    - settings: { archive: { kind: s3, bucket: backups, path: cache } }
+      redis: { a: master 1000 min=1, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      archivers: { a: idle, b: records=streaming gap=-20s, c: idle }
+      service: { selects: a, record: a epoch 7 since=-22s reason=Restored, restoration: done archive a asked }
+      plan: []
+      says: [ArchiveRecording]
+    - { archivers: { b: records=streaming gap=-1s }, plan: [], says: [ArchiveRecording, ArchiveGap] }
+    - archivers: { b: records=streaming gap=-20s }
+      service: { selects: a, record: a epoch 7 since=-22s reason=Restored, restoration: done archive a }
+      plan: []
+      says: [ArchiveRecording, ArchiveGap]

@@ -114,10 +114,19 @@ function whyUnrecorded(facts: GroupFacts, replica: RedisMember | undefined): Not
   };
 }
 
+/** Each restore interrupts the recording. That gap is no fault if a user has asked for the restore. */
+function endOfRequestedRestore({ masterService }: GroupFacts): number | undefined {
+  if (masterService?.restoration?.request === undefined) return undefined;
+  const records = [masterService.record, ...masterService.history];
+  const last = records.find((record) => record?.reason === REASON.Restored || record?.reason === REASON.RestoreFailed);
+  return last && Date.parse(last.since);
+}
+
 function reports(facts: GroupFacts, { pod, archiver }: MemberFact): Notice[] {
   if (archiver?.recording === undefined) return [];
   const { error, shared, warning } = archiver.recording;
-  const gap = archiver.archive?.gaps.findLast(({ until }) => facts.wallTime - until < ARCHIVING.gapMs);
+  const restoredAt = endOfRequestedRestore(facts) ?? Number.NEGATIVE_INFINITY;
+  const gap = archiver.archive?.gaps.findLast(({ from, until }) => from > restoredAt && facts.wallTime - until < ARCHIVING.gapMs);
   const store = sourceName(pod.settings, "archive");
   const messages = [
     [REASON.ArchiveRecording, error === undefined ? `the archiver of ${pod.name} records to ${store}` : undefined],

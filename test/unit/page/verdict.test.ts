@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { REASON } from "../../../model/reasons.ts";
 import { bannerOf, replicaText, SILENT_MS, staleBanner } from "../../../page/model/stale-banner.ts";
 import { verdictOf } from "../../../page/model/verdict.ts";
+import { titleOf } from "../../../page/model/words.ts";
 import { detailOf } from "../../../page/server/summary.ts";
 import type { NewsItem } from "../../../page/wire.ts";
 import { failover, type GroupSample, viewOf } from "../../page/group-view.ts";
@@ -29,6 +30,16 @@ describe("the summary of a healthy group", () => {
     const found = verdict(healthy, { ...since(REASON.FailedOver), timelines: [failover(NOW - 1060, "b", "a")] });
     expect(found.loss?.kind).toBe("unmeasured");
     expect(found.why?.cause).toContain("b is dead");
+  });
+
+  test.each([
+    [REASON.Restored, "Restore"],
+    [REASON.Recovered, "Recovery after a total outage"],
+  ])("after %s the change is called %s, and an archive that records is nothing to do", (reason, title) => {
+    const group = detailOf(viewOf({ namespace: "shop", cluster: "cache", situation: healthy, ...since(reason) }, NOW), NOW);
+    expect(titleOf({ ...failover(NOW - 1060, "", "a"), kind: "recovery" }, group)).toBe(title);
+    const notes = [{ reason: REASON.ArchiveRecording, level: "info", message: "records" }] as const;
+    expect(verdictOf({ ...group, notes }, []).notes).toEqual([]);
   });
 
   test("a timeline of another time is not used", () => {
