@@ -57,7 +57,8 @@ export function groupSummary(seen: Seen): GroupSummary {
   const survival = isBlocked(seen) ? undefined : seen.plan?.memory.survival;
   // The facts of a blocked group are old, and a halt needs a person whatever else goes on.
   const intended = isHalted(seen, facts, found) ? undefined : intendedOf(facts, seen.plan, seen.workloadsWant);
-  const passing = isHalted(seen, facts, found) ? undefined : passingOf(facts, seen.plan, found);
+  const expectsNoMaster = intended?.condition === "left" || intended?.condition === "stopped";
+  const passing = isHalted(seen, facts, found) || expectsNoMaster ? undefined : passingOf(facts, seen.plan, found);
   const isLate = passing?.lateMaster !== undefined;
   const writes = isBlocked(seen) || isLate ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended), passing);
   return {

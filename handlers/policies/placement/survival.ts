@@ -30,8 +30,10 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
   const ofPods = [...size, ...(nodes.length > 0 ? nodes : zones)];
   const node = size.length + nodes.length === 0 && !losesRoute;
   const awaited = settled ? unrest.step : awaitedIn(unrest);
+  const staysAlone = layout.pods.filter(({ pod }) => pod.hasRedis && !pod.terminating).length <= 1;
+  const outlastsChange = ({ kind }: Risk): boolean => kind === "cluster" || (kind === "size" && staysAlone);
   const forNow = (risk: Risk): Risk => {
-    if (awaited !== undefined && risk.kind !== "cluster") return { ...risk, level: "info", help: ADVICE.waitFor(awaited).text };
+    if (awaited !== undefined && !outlastsChange(risk)) return { ...risk, level: "info", help: ADVICE.waitFor(awaited).text };
     return settled && !moving ? risk : { ...risk, level: "info" };
   };
   return {

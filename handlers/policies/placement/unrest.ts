@@ -1,6 +1,6 @@
 /** Tells a state that passes by itself, as in a roll-out or a scaling, from one that needs a repair. Pure. */
-import type { GroupFacts, PodFact } from "../../../model/facts.ts";
-import { sentinelMembers, voters } from "../../../model/members.ts";
+import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
+import { missedAnswer, sentinelMembers, voters } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { listed } from "../../../model/text/short.ts";
 import { CAUSES, STATUS } from "../../../model/timing.ts";
@@ -33,10 +33,21 @@ export function unrestOf(facts: GroupFacts, layout: Layout, { spread, progress }
 const lastCreation = ({ at, wallTime, members }: GroupFacts): number =>
   at - Math.max(0, wallTime - members.reduce((last, { pod }) => Math.max(last, pod.createdAt), 0));
 
+/** Whether the pod runs as far as Kubernetes knows, and only an answer is missing. */
+const isSilent = ({ pod, redis, sentinel }: MemberFact): boolean =>
+  pod.started &&
+  !pod.terminating &&
+  pod.obstacle === undefined &&
+  [redis, sentinel].some((server) => missedAnswer(server, Number.POSITIVE_INFINITY));
+
 function awaitedStep(facts: GroupFacts, down: readonly PodFact[], isRecent: boolean): string | undefined {
-  if (down.length > 0) return `the pods that start, end or catch up: ${listed(down.map(({ name }) => name))}`;
+  if (down.length > 0) {
+    const names = listed(down.map(({ name }) => name));
+    const silent = new Set(facts.members.filter(isSilent).map(({ pod }) => pod.uid));
+    return down.every(({ uid }) => silent.has(uid)) ? `an answer of ${names}` : `the pods that start, end or catch up: ${names}`;
+  }
   return isRecent && voters(facts) > Math.max(1, sentinelMembers(facts).length)
-    ? "the sentinels to forget the removed pods"
+    ? "the next new pod, or after a scale-down for the sentinels to forget the removed pods"
     : undefined;
 }
 

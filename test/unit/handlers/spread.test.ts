@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { findMaster } from "../../../handlers/policies/find-master.ts";
 import { spread } from "../../../handlers/policies/placement/spread.ts";
 import type { Step } from "../../../handlers/policies/policy.ts";
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
@@ -202,6 +203,14 @@ describe("the eviction", () => {
 test("a pod that does not answer gets a wait, and a repair only after a minute", () => {
   const given = { on: "123", situation: { redis: { a: "master 1000", b: "replica a 1000", c: "timeout" } } };
   const rounds = new Rounds().run({ on: "123" });
-  expect(rounds.run(given, 55_000).memory.survival?.risks[0]?.help).toBe("wait for the pods that start, end or catch up: c");
+  expect(rounds.run(given, 55_000).memory.survival?.risks[0]?.help).toBe("wait for an answer of c");
   expect(rounds.run(given, 10_000).memory.survival?.risks[0]?.help).toBe("repair or replace these pods: c");
+});
+
+test("a group waits for a pod that catches up, but not for one that leaves the master alone", () => {
+  const helpFor = (given: Given): string | undefined =>
+    new Rounds().run({ on: "123" }).run(given, 5000).memory.survival?.risks[0]?.help;
+  const syncing = { redis: { a: "master 1000", b: "replica a 0 syncing" } };
+  expect(helpFor({ on: "12", situation: syncing })).toBe("wait for the pods that start, end or catch up: b");
+  expect(helpFor({ on: "1" })).toBe(ADVICE.runRedisPods(3).text);
 });

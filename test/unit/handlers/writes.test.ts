@@ -140,6 +140,15 @@ describe("an intended condition", () => {
     expect(await metricsOf(view)).toContain(`redis_ha_group_intended{condition="${condition}"} 1`);
   });
 
+  test.each<Round>([STOPPED, { ...STOPPED, workloadsWant: "plain-pods" }])(
+    "no master is awaited where none will come (%#)",
+    (round) => {
+      const view = viewAfter({}, round);
+      expect(view.plan?.memory.lostAt).toBeDefined();
+      expect(groupStatus(view).passing).toBeUndefined();
+    },
+  );
+
   test("the clients of a plain Redis write on during its adoption, unless it is full", () => {
     expect(groupSummary(viewAfter(ADOPTION))).toMatchObject({ state: "masterless", writes: { accepted: true } });
     expect(causeAfter({ ...ADOPTION, info: { p: FULL } })).toBe("maxmemory");
