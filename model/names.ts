@@ -179,6 +179,8 @@ export const OWN_LABELS = { "app.kubernetes.io/name": "redis-ha" } as const;
 export const HANDLERS_LABELS = { ...OWN_LABELS, "app.kubernetes.io/component": "handlers" } as const;
 /** The DaemonSet of the node agent, its port on each node, and the labels of its pods. */
 export const NODE_AGENT = {
+  /** how the report of an agent begins that leaves no connection out */
+  endsAll: "ends connections to a lost pod, direct or through any Service",
   name: "redis-ha-node-agent",
   port: 26380,
   labels: { ...OWN_LABELS, "app.kubernetes.io/component": "node-agent" },

@@ -1,4 +1,5 @@
 /** Says what the agent can do on a node, from the results of its self-test. `redis-ha doctor` prints these texts. Pure. */
+import { NODE_AGENT } from "../model/names.ts";
 import type { Translation } from "./translation.ts";
 
 /** The results of the self-test. An Error says why a step failed. */
@@ -27,8 +28,8 @@ function whatWorks({ readConntrack, destroySockets, enterNamespaces, readService
     return readConntrack !== undefined || translation === "hidden" || translation === "socket"
       ? "ends no connection of a pod"
       : "ends only connections that have a conntrack entry, at their next packet";
-  if (translation === "conntrack") return "ends connections to a lost pod, direct or through any Service (found by conntrack)";
-  if (translation === "socket") return "ends connections to a lost pod, direct or through any Service (found by their sockets)";
+  if (translation === "conntrack") return `${NODE_AGENT.endsAll} (found by conntrack)`;
+  if (translation === "socket") return `${NODE_AGENT.endsAll} (found by their sockets)`;
   const ends = `ends direct connections to a lost pod${readServices === undefined ? ", and those through the master's Services" : ""}`;
   return translation === "hidden"
     ? `${ends}. This network translates without conntrack entries, so connections through other Services, such as that of the replicas, stay`

@@ -18,8 +18,11 @@ export const unusedClaims: Check = (facts) =>
         .map((name) => {
           const unused = `no pod uses the claim ${namespace}/${name} (${sizeOfClaim(pool.claims.get(name))})`;
           const remove = toDelete(pool, namespace, name);
+          const claim = pool.claims.get(name);
+          const isUnbound = claim?.status?.phase === "Pending" && claim.spec?.volumeName === undefined;
+          if (isUnbound) return finding("hint", "claims", `${unused}, which has no volume yet, and so no data`, remove);
           // The claims of a StatefulSet have no record, so nothing shows that their data is old.
-          const hasRecord = pool.claims.get(name)?.metadata?.annotations?.[POOL.record] !== undefined;
+          const hasRecord = claim?.metadata?.annotations?.[POOL.record] !== undefined;
           return !hasRecord || pool.record.current.includes(name)
             ? finding("hint", "claims", `${unused}, which may have the newest data`, ADVICE.startOrGiveUpClaim(remove))
             : finding("hint", "claims", `${unused}, whose data is old`, remove);

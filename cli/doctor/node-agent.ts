@@ -55,6 +55,7 @@ export const nodeAgents: Check = ({ nodeAgent, system, systemLabels }) => {
     found.push(about(limit === undefined ? "hint" : "warning", text, logs));
   }
   for (const [works, all] of Map.groupBy(agents, (one) => one.works))
-    if (works !== undefined) found.push(about("hint", `on ${listed(all.map(({ node }) => node))} ${works}`, OTHER_CONNECTIONS));
+    if (works !== undefined && !works.startsWith(NODE_AGENT.endsAll))
+      found.push(about("hint", `on ${listed(all.map(({ node }) => node))} ${works}`, OTHER_CONNECTIONS));
   return found;
 };

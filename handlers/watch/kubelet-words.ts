@@ -13,7 +13,11 @@ import { serverMemory } from "./server-memory.ts";
 const MAX = { reason: 40, message: 400 } as const;
 
 /** Makes a text of the kubelet short and printable. It can quote the output of any program. */
-export const quoted = (text = "", longest: number = MAX.message): string => short(lastError(text), longest);
+export function quoted(text = "", longest: number = MAX.message): string {
+  // Only the last lines of an output are kept, but the first one names the probe.
+  const [probe = ""] = /^(Readiness|Liveness|Startup) probe failed: /.exec(text) ?? [];
+  return short(`${probe}${lastError(text.slice(probe.length))}`.trimEnd(), longest);
+}
 
 const said = (reason: string | undefined, message: string | undefined, container?: string): Obstacle => ({
   reason: quoted(reason, MAX.reason),

@@ -45,7 +45,7 @@ test.for(["kube-proxy", "stateless"] as const)("translation by %s", { timeout: 4
   await keepHandlerOutside(k8s, await moveMasterToLonePod(group));
   await untilSettled(group, THREE);
   const { stdout: doctor } = await commandLine(ownCluster()).run("doctor", "--json");
-  expect(doctor).toContain("direct or through any Service (found by conntrack)");
+  expect(doctor).toContain("the node agent works on each of its nodes");
 
   const lost = `${space.namespace}/${(await group.master()).name}`;
   say(`ms of silence: ${JSON.stringify(await loseMastersNode(group, ownCluster(), translation))}`);

@@ -65,7 +65,11 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
     ? "in the default storage class"
     : `like ${isInline(claims.original) ? "the others" : claims.original}`;
   const kind = settings.claimClass === undefined ? ofDefault : `in the storage class ${settings.claimClass}`;
-  return [`each pod gets its own volume: redis-ha makes ${count} of ${siblingSize(claims, settings) ?? "the same size"} ${kind}`];
+  // A PVC can be bound to a node or zone that has a pod already (handlers/pool/choose.ts).
+  const forSpread = pool !== undefined && replicas > 1 ? ", and others if spreading needs them" : "";
+  return [
+    `each pod gets its own volume: redis-ha makes ${count} of ${siblingSize(claims, settings) ?? "the same size"} ${kind}${forSpread}`,
+  ];
 }
 
 /** Says what fewer pods cost, and how to keep the pods. */

@@ -73,7 +73,7 @@ test("doctor names a node that the agent leaves out, unless it is virtual, dead,
   expect(agentCoverage({ ...healthy(), nodesWithoutAgent: left })).toMatchObject([{ level: "hint", check: "node-agent" }]);
 });
 
-test("doctor says which connections the agent ends on each node", () => {
+test("doctor names the nodes on which the agent leaves connections out", () => {
   const good = { readConntrack: undefined, destroySockets: undefined, enterNamespaces: undefined, readServices: undefined };
   const nodes: Record<string, Trials> = {
     a: { ...good, translation: "conntrack" },
@@ -85,8 +85,6 @@ test("doctor says which connections the agent ends on each node", () => {
   const agents = Object.entries(nodes).map(([node, trials]) => ({ node, ...abilitiesOf(trials) }));
   expect(told({ nodes: agents.length, agents })).toEqual([
     expect.stringMatching(/^warning: .* on d cannot destroy sockets .* clients wait for their own timeouts/),
-    expect.stringMatching(/^hint: .* on a ends .* any Service \(found by conntrack/),
-    expect.stringMatching(/^hint: .* on b ends .* any Service \(found by their sockets/),
     expect.stringMatching(/^hint: .* on c ends .* the master's Services.* that of the replicas, stay/),
     expect.stringMatching(/^hint: .* on d ends no connection/),
     expect.stringMatching(/^hint: .* on e ends .* could not test other Services yet \(no pod\)/),

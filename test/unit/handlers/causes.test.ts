@@ -10,7 +10,7 @@ import { RESTARTS_TO_LOAD } from "../../../handlers/model/deferred-load.ts";
 import { redisFact } from "../../../handlers/observe/replies.ts";
 import { decide } from "../../../handlers/policies/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
-import { kubeletWords } from "../../../handlers/watch/kubelet-words.ts";
+import { kubeletWords, quoted } from "../../../handlers/watch/kubelet-words.ts";
 import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
@@ -274,4 +274,9 @@ test("status, doctor and the page show the Warning and the memory", () => {
   ]);
   const { headline, notes } = verdictOf(status, []);
   expect([headline, notes[0]?.message]).toEqual([expect.stringContaining("warning"), expect.stringContaining(cause)]);
+});
+
+test("a long output of a probe keeps the name of the probe", () => {
+  const message = "Readiness probe failed: Warning\nI/O error\nI/O error\nError: Connection reset by peer\n";
+  expect(quoted(message)).toBe("Readiness probe failed: I/O error I/O error Error: Connection reset by peer");
 });

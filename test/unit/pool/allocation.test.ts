@@ -156,6 +156,8 @@ test("doctor lists the unused siblings, and warns of the newest", async () => {
     unusedClaims({ groups: [], claims, pods } as unknown as Facts).map(({ mend }) => mend);
   expect(fixes(cluster.living())).toEqual([]);
   expect(fixes([])).toEqual([expect.stringMatching(/^start the group again/), `kubectl -n shop delete pvc ${TWO}`]);
+  const pending = claims.map((one) => ({ ...one, spec: {}, status: { phase: "Pending" } }));
+  expect(unusedClaims({ groups: [], claims: pending, pods: [] } as unknown as Facts).at(-1)?.message).toContain("no data");
 });
 
 test("after the way back, a leftover master record does not make a sibling current again", async () => {
