@@ -76,11 +76,18 @@ RUN set -eu; \
     printf 'root:x:0:0:root:/:/\nredis-ha:x:65532:65532:redis-ha:/:/\n' >/out/etc/passwd; \
     printf 'root:x:0:\nredis-ha:x:65532:\n' >/out/etc/group; \
     printf 'hosts: files dns\n' >/out/etc/nsswitch.conf; \
-    chmod 1777 /out/tmp; \
-    chroot /out /usr/local/bin/node --version
+    chmod 1777 /out/tmp
+
+# Check that Node finds its libraries. A chroot would lack /proc, which Rosetta needs for an x86 build on Apple silicon.
+# The check has its own stage, because buildah leaves files such as /etc/hosts behind after a RUN.
+FROM scratch AS server-check
+COPY --from=server-build /out /
+RUN ["/usr/local/bin/node", "--version"]
 
 FROM scratch AS redis-ha
 COPY --from=server-build /out /
+# This folder is empty. Without the line, builders would skip the check as an unused stage.
+COPY --from=server-check /app /app
 COPY dist/redis-ha.cjs dist/redis-ha.cdx.json dist/LICENSES.txt /app/
 ENV NODE_ENV=production
 USER 65532:65532

@@ -1,6 +1,7 @@
 /** `redis-ha images`: prints the commands that build the two images from the files of this installation. */
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { arch } from "node:process";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { print } from "../terminal.ts";
@@ -9,6 +10,7 @@ import { VERSION } from "../version.ts";
 interface Flags {
   registry?: string;
   tool: string;
+  platform?: string;
   nodeAgent?: boolean;
   json?: boolean;
 }
@@ -21,23 +23,30 @@ export interface ImagePlan {
   readonly build: readonly (readonly string[])[];
   readonly push: readonly (readonly string[])[];
   readonly install: readonly string[];
+  /** what to know before running the commands */
+  readonly notes: readonly string[];
 }
 
 const DOCKERFILE = join("docker", "Dockerfile");
+/** The platforms for which the Dockerfile pins Node. */
+const PLATFORMS = ["linux/amd64", "linux/arm64"];
 /** The registry in the manifests. Images with its name can only be loaded into the nodes. */
 const NO_REGISTRY = "registry.invalid";
+const ARM_NOTE =
+  "This machine builds arm64 images, which x86 nodes cannot run. For those, add --platform linux/amd64 to redis-ha images.";
 
 export function imagesCommand(): Command {
   return new Command("images")
     .description("print the commands that build the two images of redis-ha and install them")
     .option("--registry <host/path>", "push the images there (default: you load them into the nodes)", registryOf)
     .addOption(new Option("--tool <tool>", "the program that builds").choices(["docker", "podman", "buildah"]).default("docker"))
+    .addOption(new Option("--platform <platform>", "the nodes' platform, if it is not this machine's").choices(PLATFORMS))
     .option("--node-agent", "also install the node agent, which runs in the image redis-ha")
     .option("--json", "print JSON")
     .action((flags: Flags) =>
       runCommand(async () => {
-        const plan = planImages(findContext(), flags);
-        print(flags.json === true ? JSON.stringify(plan, null, 2) : scriptOf(plan));
+        const plan = planImages(findContext(), flags, arch);
+        print(flags.json === true ? JSON.stringify(plan, null, 2) : imageScript(plan));
         return EXIT.ok;
       }),
     );
@@ -59,17 +68,27 @@ function findContext(): string {
   );
 }
 
-/** Returns the commands that lead from the files in `context` to an installation. */
-export function planImages(context: string, { registry, tool, nodeAgent }: Omit<Flags, "json">): ImagePlan {
+/**
+ * Returns the commands that lead from the files in `context` to an installation.
+ * @param architecture that of the machine that builds
+ */
+export function planImages(
+  context: string,
+  { registry, tool, platform, nodeAgent }: Omit<Flags, "json">,
+  architecture: NodeJS.Architecture,
+): ImagePlan {
   const nameOf = (target: string): string => `${registry ?? NO_REGISTRY}/${target}:${VERSION}`;
   const images = { server: nameOf("redis-ha"), boot: nameOf("redis-ha-boot") };
   const dockerfile = join(context, DOCKERFILE);
+  // Without a registry the cluster is local, and has this machine's architecture.
+  const mayNotFitNodes = architecture === "arm64" && registry !== undefined && platform === undefined;
   return {
     context,
     images,
     build: ["redis-ha", "redis-ha-boot"].map((target) => [
       tool,
       "build",
+      ...(platform === undefined ? [] : ["--platform", platform]),
       "--file",
       dockerfile,
       "--target",
@@ -88,6 +107,7 @@ export function planImages(context: string, { registry, tool, nodeAgent }: Omit<
       images.boot,
       ...(nodeAgent ? ["--node-agent"] : []),
     ],
+    notes: mayNotFitNodes ? [ARM_NOTE] : [],
   };
 }
 
@@ -95,12 +115,17 @@ export function planImages(context: string, { registry, tool, nodeAgent }: Omit<
 const lineOf = (words: readonly string[]): string =>
   words.map((word) => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
 
-function scriptOf({ images, build, push, install }: ImagePlan): string[] {
+export function imageScript({ images, build, push, install, notes }: ImagePlan): string[] {
   const both = `${images.server} ${images.boot}`;
   const load = [
     "# Load both images into the nodes, or run redis-ha images --registry HOST/PATH to push them:",
     `#   kind load docker-image ${both}`,
     `#   minikube image load ${both}`,
   ];
-  return [...build.map(lineOf), ...(push.length === 0 ? load : push.map(lineOf)), lineOf(install)];
+  return [
+    ...notes.map((note) => `# ${note}`),
+    ...build.map(lineOf),
+    ...(push.length === 0 ? load : push.map(lineOf)),
+    lineOf(install),
+  ];
 }
