@@ -141,6 +141,7 @@ export const REASON = {
   // other controllers
   ScaledDown: "ScaledDown",
   ForeignReplica: "ForeignReplica",
+  ArgoCdOutOfSync: "ArgoCdOutOfSync",
   // what the group survives
   AtRisk: "AtRisk",
   ProtectionLimited: "ProtectionLimited",
@@ -261,6 +262,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.WritesLost,
   REASON.PodNotReplaced,
   REASON.ScaledDown,
+  REASON.ArgoCdOutOfSync,
   REASON.ClaimUnavailable,
   REASON.QuorumLost,
   REASON.AtRisk,

@@ -16,7 +16,7 @@ export { GUARD } from "./timing/guard.ts";
 // How far a replica may be behind.
 export { LAG } from "./timing/lag.ts";
 // The slow reads of a group, and its writes to Deployments.
-export { LOOKUP_MS, WRITE_AGAIN_MS } from "./timing/lookups.ts";
+export { ARGO_CD_MS, LOOKUP_MS, WRITE_AGAIN_MS } from "./timing/lookups.ts";
 // The names of headless Services, and writes that reach a replica.
 export { NAMES } from "./timing/names.ts";
 // When a silent pod is given up, and how the node agent ends the connections to it.

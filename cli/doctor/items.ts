@@ -5,6 +5,7 @@ import { agentCoverage } from "./agent-coverage.ts";
 import { announcements } from "./announcement-check.ts";
 import { archives } from "./archive-check.ts";
 import { archiveSecrets } from "./archive-secrets.ts";
+import { argoCd } from "./argo-cd-check.ts";
 import { certificates, clocks, dns, permissions, versions } from "./checks.ts";
 import { unusedClaims } from "./claims-check.ts";
 import { exposure } from "./exposure-check.ts";
@@ -133,7 +134,7 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
   {
     name: "settings",
     passed: "the annotations are valid and safe",
-    checks: [annotations, writeSettings],
+    checks: [annotations, writeSettings, argoCd],
     isKnown: hasLiveStatus,
   },
   {

@@ -8,6 +8,7 @@ import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { FailedCreate } from "../../model/status/causes.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
+import type { ArgoApplication } from "../../model/workloads/argo-cd.ts";
 import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
@@ -93,6 +94,8 @@ export interface GroupOptions {
   readonly pools?: Pools;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
+  /** the Applications of Argo CD that stay OutOfSync although a sync has succeeded */
+  readonly stuckApplications?: (wallTime: number) => readonly ArgoApplication[];
   /** absent: the places of the pods are not judged */
   readonly placement?: { of(namespace: string, memory: SpreadMemory | undefined): PlacementFacts } | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */

@@ -2,6 +2,7 @@
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { GroupOptions } from "../group/source.ts";
+import { lookUpArgoDrift } from "./argo-drift.ts";
 import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
@@ -34,6 +35,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   podEvents: lookUpPodEvents,
   // While clients write to a replica: which Services lead there?
   waysToReplica: lookUpWaysToReplica,
+  // While an Application of Argo CD stays OutOfSync: does redis-ha override its manifests?
+  argoDrift: lookUpArgoDrift,
   // The next two are read once for all groups. Where do redis-ha's own pods run, and can a crowded pod move?
   placement:
     ({ placement, group }) =>

@@ -11,6 +11,7 @@ import { workloadNamesOf } from "../../model/adoption/pod-hostname.ts";
 import { ANNOTATION, LABEL, MAX_NAME_LENGTH, PREFIX } from "../../model/names.ts";
 import { TABLE } from "../../model/settings/annotation-table.ts";
 import { short } from "../../model/text/short.ts";
+import { argoTrackingOf } from "../../model/workloads/argo-cd.ts";
 import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 
@@ -77,6 +78,7 @@ export function workloadFact({ kind, name }: WorkloadName, object: Workload): Wo
     replicaFailure: failure && { since: Date.parse(failure.lastTransitionTime ?? "") || undefined },
     selector: JSON.stringify(selector).length > MAX.selector ? "too-long" : selector,
     deployment: controllingDeployment(metadata),
+    argoCd: argoTrackingOf(kind, object),
     names: workloadNamesOf({ ...object, kind }),
     annotations: { own: annotationsForAdvice(metadata), template: annotationsForAdvice(template) },
   };

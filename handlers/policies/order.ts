@@ -222,7 +222,11 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     everyRound: true,
   },
   { policy: annotationProblems, does: "reports invalid annotations, and pods with different settings", everyRound: true },
-  { policy: otherControllers, does: "reports who has scaled the group down, and who replicates from it", everyRound: true },
+  {
+    policy: otherControllers,
+    does: "reports who scales the group down, replicates from it, or syncs it in vain",
+    everyRound: true,
+  },
   { policy: invalidReplies, does: "reports servers that send invalid replies", everyRound: true },
   {
     policy: failedCopies,

@@ -1,7 +1,8 @@
-/** Advice that changes a Deployment or StatefulSet. */
+/** Advice that changes a Deployment or StatefulSet, or how it is deployed. */
 
 import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
+import { type ArgoApplication, COMPARE_OPTIONS } from "../workloads/argo-cd.ts";
 import { change, joined, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
 
@@ -77,6 +78,12 @@ export const ON_WORKLOADS = {
   correctAnnotations: change((namespace: string, workloads: readonly AdvisedWorkload[]) => {
     const names = new Set(workloads.map(({ kind, name }) => shell`${kind}/${name}`));
     return say`${inNamespace(namespace, "edit", ...names)}   (correct the annotations of the pod template; docs/annotations.md lists the values)`;
+  }),
+  // Without the refresh, Argo CD keeps the result of its last comparison. Other programs have a kind Application too.
+  compareWithWebhooks: change(({ namespace, name }: ArgoApplication) => {
+    const annotations = `${COMPARE_OPTIONS.key}=${COMPARE_OPTIONS.value} argocd.argoproj.io/refresh=normal`;
+    const annotate = inNamespace(namespace, shell`annotate --overwrite applications.argoproj.io ${name}`, annotations);
+    return say`let Argo CD compare with the webhook's changes. If the Application comes from Git or an ApplicationSet, add the first annotation there too: ${annotate}`;
   }),
   removeAnnotation: change((workload: AdvisedWorkload, key: string) => setAnnotation(workload, key, null)),
 };

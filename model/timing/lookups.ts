@@ -20,6 +20,19 @@ export const LOOKUP_MS = {
   waysToReplica: 60_000,
   /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */
   foreignReplicas: 10_000,
+  /** The Events of Argo CD, and the objects of a group whose Application stays OutOfSync. */
+  argoApplications: 30_000,
+  /** The objects of a group while only other Applications stay OutOfSync, which in a large cluster is always. */
+  argoBystander: 600_000,
+} as const;
+
+export const ARGO_CD_MS = {
+  /** Each commit makes an Application OutOfSync for a moment. It counts as stuck after this long. */
+  outOfSync: 20_000,
+  /** A sync has not helped either if the Application is OutOfSync again within this time. */
+  afterSync: 5000,
+  /** A group waits this long before it reports, so that the Events were read again after the end of its rollout. */
+  drift: LOOKUP_MS.argoApplications + 5000,
 } as const;
 
 /** When a write to a Deployment is planned again although the Deployment has not changed, because the write has failed. */

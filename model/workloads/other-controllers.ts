@@ -1,5 +1,6 @@
-/** The facts about other programs that act on a group: those that scale it, and those that replicate from it. */
+/** The facts about other programs that act on a group: those that deploy it, scale it, or replicate from it. */
 import type { Unread } from "../lookup.ts";
+import type { ArgoDrift } from "./argo-cd.ts";
 import type { WorkloadScale } from "./workloads.ts";
 
 /** The last master's claim exists, but its workload has too few pods to start one on it. */
@@ -27,5 +28,6 @@ export interface ForeignReplica {
 export interface OtherControllerFacts {
   /** absent: not read, because the group has all its pods */
   readonly scale?: ScaleFacts | undefined;
+  readonly argoDrift?: ArgoDrift | undefined;
   readonly foreignReplicas?: readonly ForeignReplica[] | undefined;
 }

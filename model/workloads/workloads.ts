@@ -2,6 +2,7 @@
 import type { WorkloadNames } from "../adoption/pod-hostname.ts";
 import type { AdvisedWorkload } from "../advice/kubectl.ts";
 import type { Unread } from "../lookup.ts";
+import type { ArgoTracking } from "./argo-cd.ts";
 
 export interface WorkloadName {
   readonly kind: "Deployment" | "StatefulSet" | "ReplicaSet";
@@ -61,6 +62,7 @@ export interface WorkloadFact extends WorkloadScale {
   /** of a ReplicaSet: the Deployment that controls it */
   readonly deployment: { readonly name: string; readonly uid: string } | undefined;
   readonly names: WorkloadNames;
+  readonly argoCd?: ArgoTracking | undefined;
   /** only those that decide where advice sets the annotation `injected-resources` */
   readonly annotations: AdvisedWorkload["annotations"];
 }

@@ -114,6 +114,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   ServerKilled: "a server was killed or restarted by Kubernetes, or its pod was evicted",
   ScaledDown: "a workload has fewer pods than `redis-ha.io/replicas`; the message names who scaled it",
   HaltedScaledDown: "the newest data is on the volume of a pod that the scaled-down workload does not start",
+  ArgoCdOutOfSync: "an Application of Argo CD stays OutOfSync, and redis-ha overrides a field of its manifests",
   ForeignReplica: "a server outside the group replicates from one of its pods",
   MemoryLow: "a server is near the memory limit of its container",
   MaxmemoryReached: "a server is near `maxmemory`, or has refused a write for it",

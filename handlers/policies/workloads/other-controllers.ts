@@ -1,4 +1,4 @@
-/** Reports what other programs do to the group: they scale it down, or replicate from it. Undoes nothing. */
+/** Reports what other programs do to the group: they scale it down, replicate from it, or sync it in vain. Undoes nothing. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../../model/advice/kubectl.ts";
@@ -14,7 +14,7 @@ import { toChoose } from "../failover/promote-on-request.ts";
 import { NOTHING, type Policy } from "../policy.ts";
 
 export const otherControllers: Policy = ({ facts }) => {
-  const notices = [scaledDown(facts), foreignReplica(facts)].flatMap((notice) => notice ?? []);
+  const notices = [scaledDown(facts), foreignReplica(facts), outOfSync(facts)].flatMap((notice) => notice ?? []);
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
 
@@ -44,6 +44,15 @@ function whoScaled({ kind, name, replicas, scaledBy = "kubectl scale" }: Workloa
 
 const toScale = ({ group }: GroupFacts, workload: WorkloadScale, replicas: number): string =>
   ADVICE.scale(workloadNamed(group.namespace, workload), replicas).text;
+
+function outOfSync({ argoDrift }: GroupFacts): Notice | undefined {
+  if (argoDrift === undefined) return undefined;
+  const { application, fields } = argoDrift;
+  const cause =
+    `Argo CD's Application ${application.name} stays OutOfSync after each sync. redis-ha has to override ${listed(fields)}, ` +
+    "and by default Argo CD counts that as a difference";
+  return { reason: REASON.ArgoCdOutOfSync, message: withHelp(cause, ADVICE.compareWithWebhooks(application).text) };
+}
 
 function foreignReplica({ foreignReplicas = [], masterService, settings }: GroupFacts): Notice | undefined {
   if (foreignReplicas.length === 0 || masterService === undefined) return undefined;

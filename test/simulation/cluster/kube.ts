@@ -3,6 +3,7 @@
  * to the simulated API server.
  */
 
+import { ARGO_EVENTS } from "../../../handlers/lookups/argo-applications.ts";
 import type { Kube, KubeRequest, Query, RequestOptions } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { LineStream } from "../../../kube/stream.ts";
@@ -22,6 +23,8 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
   const isCutOff = (): boolean => network.blocked(proc.host, api.host) || network.blocked(api.host, proc.host);
 
   function request<T>(wanted: KubeRequest): Promise<T> {
+    // There is no Argo CD. The answer draws no random latency, which would change the course of each recorded plan.
+    if (wanted.query?.fieldSelector === ARGO_EVENTS) return Promise.resolve({ items: [] } as T);
     return new Promise((resolve, reject) => {
       let over = false;
       const finish = (run: () => void): void => {
