@@ -33,9 +33,10 @@ export const ON_PODS = {
   ),
   raisePodPriority: change(() => "give the pods a higher priorityClassName, or add a node"),
   correctImage: change(() => "correct the image's name or imagePullSecrets, or check that the node reaches the registry"),
+  // With OrderedReady, a pod does not return while a lower one is not Ready. Another order could delete each copy of the data.
   removeOrRepairExporter: change(
     () =>
-      `remove the annotation ${ANNOTATION.exporter}, or install redis-ha with an exporter image that the nodes can pull and run (--exporter-image, or the chart's exporterImage) and delete the pod`,
+      `remove the annotation ${ANNOTATION.exporter}, or install redis-ha with an exporter image that the nodes can pull and run (--exporter-image, or the chart's exporterImage). Then delete the pods that stay like this, in a StatefulSet the lowest ordinal first, and wait each time until the new pod is Ready`,
   ),
   provideSecretOrConfigMap: change(() => "create the Secret or ConfigMap, or correct its name and key in the pod template"),
   correctVolume: change(() => "correct the volume in the pod template, or check its storage driver"),

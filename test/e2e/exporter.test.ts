@@ -12,7 +12,7 @@ import { isReady } from "../../scripts/driver/group.ts";
 import { connectK8s, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { Cache, IN_GROUP, nameOf } from "../advice/cache.ts";
-import { follow, followByHand } from "../advice/follow.ts";
+import { followByHand } from "../advice/follow.ts";
 import { STEP_MS, untilPrinted, untilSlowly } from "../advice/printed.ts";
 import { type Monitoring, startMonitoring } from "../monitoring/drill/stack.ts";
 import { ownCluster } from "./lib/clusters.ts";
@@ -174,8 +174,14 @@ test("a master whose exporter gets no image serves its clients, and an Event say
   await cache.expectKeys();
   expect((await cache.pods("master")).map((pod) => [nameOf(pod), isReady(pod)])).toEqual([["cache-1", false]]);
 
-  await followByHand(ADVICE.removeOrRepairExporter(), cache.events, () => cache.change("annotate", `${ANNOTATION.exporter}-`));
-  await waitUntil("a replica", STEP_MS, async () => expect((await cache.pods("replica")).map(isReady)).toEqual([true]));
-  await follow(ADVICE.replaceWaitingPod(space.namespace, "cache-1"), cache.events);
+  await followByHand(ADVICE.removeOrRepairExporter(), cache.events, async () => {
+    await cache.change("annotate", `${ANNOTATION.exporter}-`);
+    for (const name of ["cache-0", "cache-1"]) {
+      await cache.kubectl("delete", "pod", name);
+      await waitUntil(`a Ready ${name}`, STEP_MS, async () =>
+        expect((await cache.pods()).filter(isReady).map(nameOf)).toContain(name),
+      );
+    }
+  });
   await expectNoExporter(cache, 2);
 });

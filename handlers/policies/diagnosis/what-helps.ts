@@ -19,12 +19,6 @@ export const knownHelp = (words: string): string | undefined => adviceForWords(w
 
 const IMAGE_FAULT = /ImagePull|ErrImage|InvalidImageName|BackOff|runAsNonRoot/;
 
-/** The usual advice would send the user to the pod template, which does not have this container. */
-function helpForExporter({ name, ofStatefulSet }: PodFact, namespace: string): string {
-  const help = ADVICE.removeOrRepairExporter().text;
-  return ofStatefulSet === true ? `${help}. ${ADVICE.replaceWaitingPod(namespace, name).text}` : help;
-}
-
 export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, namespace: string): string {
   const words = `${reason}: ${message}`;
   if (words.includes("OOMKilled")) {
@@ -32,7 +26,8 @@ export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, 
       return ADVICE.raiseInjectedMemory().text;
     return container === pod.kill?.container ? moreMemory(pod) : ADVICE.raiseContainerMemory().text;
   }
-  if (container === EXPORTER.container && IMAGE_FAULT.test(words)) return helpForExporter(pod, namespace);
+  // The usual advice would send the user to the pod template, which does not have this container.
+  if (container === EXPORTER.container && IMAGE_FAULT.test(words)) return ADVICE.removeOrRepairExporter().text;
   const found = knownHelp(words);
   if (found !== undefined) return found;
   if (reason === "ContainersNotReady") return ADVICE.inspectProbes(namespace, pod.name).text;
