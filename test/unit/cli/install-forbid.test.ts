@@ -53,3 +53,14 @@ test.each([
   await install([running("redis-ha-handlers", args)], ...flags);
   expect(kube.request.mock.calls.filter((call) => JSON.stringify(call).includes("--no-rebalance"))).toHaveLength(count);
 });
+
+test.each([
+  [[], "mirror/exporter:1"],
+  [["--exporter-image", "mirror/exporter:2"], "mirror/exporter:2"],
+  [["--exporter-image", ""], undefined],
+])("a webhook with a chosen exporter image, installed again with %j, has %s", async (flags, image) => {
+  kube.request.mockClear();
+  const containers = [{ name: "redis-ha", env: [{ name: "REDIS_HA_EXPORTER_IMAGE", value: "mirror/exporter:1" }] }];
+  await install([{ metadata: { name: "redis-ha" }, spec: { selector: {}, template: { spec: { containers } } } }], ...flags);
+  expect(/"REDIS_HA_EXPORTER_IMAGE","value":"(.*?)"/.exec(JSON.stringify(kube.request.mock.calls))?.[1]).toBe(image);
+});
