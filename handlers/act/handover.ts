@@ -38,7 +38,7 @@ export async function handover(context: ActContext, planned: HandoverAction): Pr
     typeof read === "object" ? await copyLateUsers(context, old, read.rules, serversOf(context, action.candidates)) : undefined;
   const stopwatch = new Stopwatch("handover", cause, from.name);
   const names = listed(action.candidates.map(({ pod }) => pod.name));
-  context.say(REASON.HandoverStarted, `${cause}; switchover from ${from.name} to the best of ${names}`);
+  context.say(REASON.HandoverStarted, `${cause}; the master role moves from ${from.name} to the best of ${names}`);
   const end = await transfer(context, {
     old,
     stopwatch,

@@ -44,10 +44,14 @@ function fateOf(oldMaster: MemberFact | undefined): string {
   return oldMaster.redis?.state === "up" ? "lost its role" : "stopped answering";
 }
 
-/** The cause and the start of the change, if `master` replaces the recorded master. */
+/** The cause and the start of the change, unless `master` is the recorded master already. */
 function changeOfMaster({ facts, memory }: Context, master: PodFact): Pick<RouteAction, "cause" | "since"> {
   const record = facts.masterService?.record;
-  if (record === undefined || record.uid === master.uid) return {};
+  if (record === undefined) return {};
+  // A first master is timed from the moment when it was chosen.
+  const recordAgeMs = facts.wallTime - Date.parse(record.since);
+  if (isClaim(record)) return { since: facts.at - recordAgeMs };
+  if (record.uid === master.uid) return {};
   const oldMaster = facts.members.find(({ pod }) => pod.uid === record.uid);
   const cause = `master ${record.pod} ${fateOf(oldMaster)}, and the sentinels named ${master.name} as the new master`;
   const since = memory.master?.changeBeganAt;

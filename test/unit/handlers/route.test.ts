@@ -330,3 +330,9 @@ test("a malformed cause or duration is left out of a record", () => {
   expect(asRecord({ ...record, cause: "\u001b[2J", tookMs: -1 })).toEqual(record);
   expect(asRecord({ ...record, cause: "x".repeat(241), tookMs: "5" })).toEqual(record);
 });
+
+test("a first master is timed from its choice", () => {
+  const service = { record: "b epoch 0 claimed since=-3s" };
+  const first = expand({ redis: { b: "master 0" }, sentinels: { b: "idle" }, service });
+  expect(decide(first, freshMemory(first.at)).actions[0]).toMatchObject({ kind: "route", since: first.at - 3000 });
+});
