@@ -16,7 +16,7 @@ export const unusedClaims: Check = (facts) =>
       const found = siblingsOf(pool)
         .filter((name) => !used.includes(name))
         .map((name) => {
-          const unused = `no pod uses the claim ${namespace}/${name} (${sizeOfClaim(pool.claims.get(name))})`;
+          const unused = `no pod uses the PVC ${namespace}/${name} (${sizeOfClaim(pool.claims.get(name))})`;
           const remove = toDelete(pool, namespace, name);
           const claim = pool.claims.get(name);
           const isUnbound = claim?.status?.phase === "Pending" && claim.spec?.volumeName === undefined;

@@ -42,6 +42,6 @@ export const ON_STATES = {
     () =>
       "find out why the other pods do not replicate: redis-ha status shows the link of each, and redis-ha doctor what blocks it",
   ),
-  waitForCopies: wait(() => "wait until the replicas have copied and loaded the data"),
+  waitForCopies: wait(() => "wait until the replicas have finished their full sync"),
   waitForUnpause: wait(() => "wait for the end of the pause, and find who sent it"),
 };

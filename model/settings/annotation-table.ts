@@ -342,7 +342,7 @@ export const TABLE = {
     allowed: "a whole number from 0 to 2147483647",
     defaultText: "the user's replica-priority (100)",
     description:
-      "replica-priority: Sentinel prefers the lowest; redis-ha compares it only between equally good replicas. 0: never chosen in a failover or hand-over. The first start and a recovery after an outage ignore it.",
+      "replica-priority: Sentinel prefers the lowest; redis-ha compares it only between equally good replicas. 0: never chosen in a failover or switchover. The first start and a recovery after an outage ignore it.",
   },
   networkPolicy: {
     key: ANNOTATION.networkPolicy,
@@ -428,7 +428,7 @@ export const TABLE = {
     readFrom: "annotation",
     parse: oneOf("copy", "restart", "start-empty"),
     allowed: "copy, restart or start-empty",
-    defaultText: "the webhook sets copy, or restart where no copy can start beside it",
+    defaultText: "the webhook sets copy, or restart where no second pod can start beside it",
     description:
       "How a running plain Redis becomes a group. copy: a new pod copies its data. restart: it restarts on its volume. start-empty: its data in memory is given up (docs/adoption.md).",
   },
@@ -451,7 +451,7 @@ export const TABLE = {
     allowed: "the name of a volume",
     defaultText: "the webhook sets it when it adopts a plain Redis",
     description:
-      "The pods get a claim each instead of this shared data volume: a hostPath, an nfs volume, or the one claim of a StatefulSet (docs/adoption.md).",
+      "The pods get a PVC each instead of this shared data volume: a hostPath, an nfs volume, or the one PVC of a StatefulSet (docs/adoption.md).",
   },
   claimSize: {
     key: ANNOTATION.claimSize,
@@ -460,8 +460,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: storageSize,
     allowed: "a size such as 500Mi or 8Gi",
-    defaultText: "the size of the template's claim",
-    description: "The size of the claims that redis-ha makes for the pods. A larger value enlarges them.",
+    defaultText: "the size of the template's PVC",
+    description: "The size of the PVCs that redis-ha makes for the pods. A larger value enlarges them.",
   },
   claimClass: {
     key: ANNOTATION.claimClass,
@@ -470,8 +470,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: storageClassName,
     allowed: "the name of a storage class",
-    defaultText: "the class of a provisioned claim, or else the cluster's default",
-    description: "The storage class of new claims that redis-ha makes for the pods.",
+    defaultText: "the class of a provisioned PVC, or else the cluster's default",
+    description: "The storage class of new PVCs that redis-ha makes for the pods.",
   },
   archive: {
     key: ANNOTATION.archive,

@@ -122,7 +122,7 @@ export function historyView({ record, history, master }: GroupDetail, now: numbe
               h(
                 "tr",
                 {},
-                ["Pod", "Became master", "Reason", "Epoch"].map((text) => h("th", { scope: "col", key: text }, text)),
+                ["Pod", "Became master", "Reason", "Sentinel epoch"].map((text) => h("th", { scope: "col", key: text }, text)),
               ),
             ),
             h(

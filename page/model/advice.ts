@@ -219,8 +219,7 @@ function adviceForPods(group: GroupDetail): Advice[] {
       return [{ text: `${pod} ${why}. Kubernetes usually replaces it.`, commands: [describe(group, pod), logs(group, pod)] }];
     }
     if (redis?.role === "replica" && redis.loading) return [{ text: `${pod} is loading its data; wait.`, commands: [] }];
-    if (redis?.role === "replica" && redis.syncing)
-      return [{ text: `${pod} is copying the whole data set; wait.`, commands: [] }];
+    if (redis?.role === "replica" && redis.syncing) return [{ text: `${pod} is in a full sync; wait.`, commands: [] }];
     return [];
   });
 }

@@ -11,7 +11,7 @@ export interface Mark {
   readonly text: string;
 }
 
-export const MARK_WORD = { period: "Restorable", gap: "Gap", fork: "Failover, hand-over or restore" } as const;
+export const MARK_WORD = { period: "Restorable", gap: "Gap", fork: "Failover, switchover or restore" } as const;
 
 /** A gap of a second in a week must stay visible. In percent. */
 const MIN_WIDTH = 0.4;

@@ -145,7 +145,7 @@ function roleOf({ pod }: MemberStatus, group: GroupDetail, redis: MemberStatus["
 /** Describes a replica's lag or link, for example "in sync", "1.2 kB behind, last ACK 3 s ago" or "link down". */
 export function lagText(redis: RedisStatus): string | undefined {
   if (redis.of === undefined) return undefined;
-  if (redis.syncing) return "copying all data";
+  if (redis.syncing) return "full sync";
   if (!redis.linkUp) return "link down";
   if (redis.lagBytes === undefined) return undefined;
   const behind = redis.lagBytes === 0 ? "in sync" : `${bytes(redis.lagBytes)} behind`;

@@ -109,7 +109,7 @@ const healthyHeadline = ({ survival }: GroupDetail): string =>
   survival === undefined ? "The group takes writes." : `The group takes writes, and ${survivalText(survival)}.`;
 
 function restoreHeadline({ step, location = "a file", progress }: RestoreStatus): string {
-  if (step === "following") return `The group is a read-only copy of ${location}, until you promote it.`;
+  if (step === "following") return `The group is a read-only standby of ${location}, until you promote it.`;
   if (step === "undoing") return "The restore did not finish, and the data from before comes back.";
   const amount = progress?.total === undefined ? "" : ` (${bytes(progress.done)} of ${bytes(progress.total)})`;
   return `The group loads ${location}${amount}, and takes no writes meanwhile.`;

@@ -26,7 +26,7 @@ export const STATE: Readonly<Record<GroupState, StateWord>> = {
   waiting: { word: "Waiting", tone: "warn", shape: "clock", urgency: 2 },
   degraded: { word: "Degraded", tone: "warn", shape: "triangle", urgency: 3 },
   unknown: { word: "Unknown", tone: "mute", shape: "question", urgency: 4 },
-  handover: { word: "Handing over", tone: "busy", shape: "arrows", urgency: 5 },
+  handover: { word: "Switchover", tone: "busy", shape: "arrows", urgency: 5 },
   ok: { word: "Healthy", tone: "ok", shape: "check", urgency: 6 },
 };
 
@@ -71,7 +71,7 @@ const BECAUSE: Readonly<Record<string, string>> = {
   [REASON.MasterRouted]: "The sentinels name it, and it reports the role master.",
   [REASON.FailedOver]: "The former master had died, and this replica had the newest data.",
   [REASON.FailoverBySentinel]: "Sentinel elected it by itself.",
-  [REASON.HandedOver]: "A planned hand-over.",
+  [REASON.HandedOver]: "A switchover, which is a planned change of master.",
   [REASON.Recovered]: "It had the best data after a total outage.",
   [REASON.PromotedByPerson]: "A user chose it.",
   [REASON.Restored]: "It loaded the data of a restore.",
@@ -83,7 +83,7 @@ export const because = (reason: string): string => BECAUSE[reason] ?? `${reason}
 /** The title for each kind of change of master. An unknown kind is shown as it is. */
 const KIND: Readonly<Record<string, string>> = {
   failover: "Failover",
-  handover: "Hand-over",
+  handover: "Switchover",
   bootstrap: "First master",
   sentinel: "Failover by Sentinel",
 };
@@ -111,8 +111,15 @@ const DOWN: Readonly<Record<Down["state"], string>> = {
 
 export const downWord = (state: Down["state"]): string => DOWN[state];
 
+/** Titles for the reasons whose own words are not those of the manual. */
+const TITLES: ReadonlyMap<string, string> = new Map([
+  [REASON.MasterRouted, "Service moved to the master"],
+  [REASON.HandedOver, "Switchover"],
+  [REASON.SentinelGhostForgotten, "Sentinel reset"],
+]);
+
 /** `FailoverImpossible` → `Failover impossible` */
 export function spaced(reason: string): string {
   const words = reason.replace(/([a-z])([A-Z])/g, (_, before: string, after: string) => `${before} ${after.toLowerCase()}`);
-  return words;
+  return TITLES.get(reason) ?? words;
 }

@@ -103,7 +103,7 @@ export function injectPreStop({ pod, target }: PodView, patch: Patch, warnings: 
   }
   const grace = asNumber(at(pod, "spec", "terminationGracePeriodSeconds")) ?? DEFAULT_GRACE_S;
   if (grace < SHORT_GRACE_S)
-    warnings.push(`terminationGracePeriodSeconds ${grace} may be too short for a hand-over: use at least ${SHORT_GRACE_S}`);
+    warnings.push(`terminationGracePeriodSeconds ${grace} may be too short for a switchover: use at least ${SHORT_GRACE_S}`);
 }
 
 /** Makes roll-outs, drains and disruption budgets wait until the data is in sync. */

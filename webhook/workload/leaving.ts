@@ -44,13 +44,13 @@ function poolError(
   if (pool === undefined || !isSibling(newest)) return undefined;
   const original = isInline(pool.original) ? `volume "${storage.shared[0]?.name}"` : pool.original;
   if (Math.min(oldReplicas, workload.replicas) === 0) {
-    const problem = `${ANNOTATION.cluster}: the newest data is on the claim ${newest}, and a plain pod would start on ${original}`;
+    const problem = `${ANNOTATION.cluster}: the newest data is on the PVC ${newest}, and a plain pod would start on ${original}`;
     if (changesProtocol(old, template))
       return `${problem}. It can copy the data only from a running pod without TLS${removeTlsFirst(old, namespace)}`;
-    return `${problem}. Scale to 1, and leave the group while that pod runs: ${ADVICE.scale(workloadNamed(namespace, old), 1).text}`;
+    return `${problem}. Scale to 1, and remove redis-ha while that pod runs: ${ADVICE.scale(workloadNamed(namespace, old), 1).text}`;
   }
   if (!isInline(pool.original) && pool.record.used.includes(pool.original))
-    return `${ANNOTATION.cluster}: a pod of the group still has the claim ${pool.original}. Make this change again when it has ended`;
+    return `${ANNOTATION.cluster}: a pod of the group still has the PVC ${pool.original}. Make this change again when it has ended`;
   return undefined;
 }
 
@@ -92,12 +92,12 @@ function lastPodError(change: WorkloadChange, old: WorkloadFacts, endsOldPodFirs
       return (
         `${ANNOTATION.cluster}: a plain pod would start with the older data of volume "${volume.name}". ` +
         `First give the group that volume, without ${ANNOTATION.emptyDir} and ${ANNOTATION.replicas}. ` +
-        "Leave the group after that roll-out"
+        "Remove redis-ha after that rollout"
       );
     if (pool !== undefined && !copiesFromSibling && volume.savesNothing && oldSettings.adoption === "copy" && endsOldPodFirst)
       return (
-        `${ANNOTATION.cluster}: the pod would restart on the claim ${pool.original}, but its server saves nothing. ` +
-        "Move it to another claim with kubectl rollout restart, and make this change again"
+        `${ANNOTATION.cluster}: the pod would restart on the PVC ${pool.original}, but its server saves nothing. ` +
+        "Move it to another PVC with kubectl rollout restart, and make this change again"
       );
   }
 

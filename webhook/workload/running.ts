@@ -13,7 +13,7 @@ import type { WorkloadChange } from "./transition.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 const NEEDS_STOP =
-  "so a roll-out cannot change a running group. If its data is on volumes or not needed, scale to 0 first. Otherwise see";
+  "so a rollout cannot change a running group. If its data is on volumes or not needed, scale to 0 first. Otherwise see";
 
 /** Returns an error message for each change that a roll-out cannot apply. */
 export function checkRunning(change: WorkloadChange, namespace: string): string[] {

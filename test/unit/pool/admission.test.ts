@@ -63,7 +63,7 @@ test("a group that was adopted by a restart stays as it is, and can grow", () =>
 test.for<[Partial<PoolRecord>, number, object]>([
   [{ current: ["cache"], used: ["cache"] }, 1, { errors: [], strategy: RESTARTS }],
   [{ current: [SIBLING], used: [SIBLING] }, 1, { errors: [], strategy: COPIES }],
-  [{ current: [SIBLING], used: ["cache", SIBLING] }, 1, { errors: [expect.stringContaining("still has the claim")] }],
+  [{ current: [SIBLING], used: ["cache", SIBLING] }, 1, { errors: [expect.stringContaining("still has the PVC")] }],
   [{ current: [SIBLING], used: [] }, 0, { errors: [expect.stringContaining("Scale to 1")] }],
 ])("the way back with %j and %i pods", ([record, pods, expected]) => {
   const old = running(update(running(FILE), annotated(FILE, GROUP)).stored, pods);
