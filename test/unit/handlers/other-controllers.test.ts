@@ -138,7 +138,7 @@ describe("a StatefulSet that was scaled to 0 and then to 1", () => {
     const play = group(objects);
     await play({});
     expect(said(await play({ at: "1s" }), "HaltedScaledDown")).toMatch(
-      /claim data-cache-1.*keda has scaled StatefulSet cache to 1.*kubectl -n shop scale statefulset cache --replicas=3/,
+      /PVC data-cache-1.*keda has scaled StatefulSet cache to 1.*kubectl -n shop scale statefulset cache --replicas=3/,
     );
     expect((await play({ at: "60m" })).state).toBe("halted");
     objects["statefulsets/cache"] = statefulSet(3);

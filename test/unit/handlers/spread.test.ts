@@ -167,7 +167,7 @@ describe("the eviction", () => {
     [{ placement: { rebalance: false } }, "--no-rebalance"],
     [{ placement: { check: { obstacle: "its volume" } } }, "its volume"],
     [{ situation: { pods: { c: "terminating" } } }, "all pods work"],
-    [{ situation: { pods: { c: "revision=2" } } }, "roll-out"],
+    [{ situation: { pods: { c: "revision=2" } } }, "rollout"],
     [{ situation: { pods: { c: "node-going" } } }, "drain or uncordon"],
     [{ situation: { sentinels: { a: "a 7", b: "a 7", c: "timeout" } } }, "these pods: c"],
     [{ on: "111", settings: { minReplicasToWrite: 2 } }, "so that a replica can be moved"],
