@@ -20,6 +20,16 @@ export const resizeCommand = (namespace: string, { name, resize }: NamedPod, byt
 const evicts = ({ usage: { maxmemory, policy, expiringKeys }, redis }: Source): boolean =>
   maxmemory > 0 && (policy.startsWith("allkeys-") || (policy.startsWith("volatile-") && expiringKeys >= 0.9 * redis.keys));
 
+/** About what a server's RSS has besides its data: the program, its libraries and the allocator's own tables. */
+const PROGRAM_BYTES = 16 * MIB;
+
+/** A maxmemory with which the whole process fits into the limit twice, as an adoption demands, with a tenth left for buffers. */
+function maxmemoryWithRoom(limit: number, dataBytes: number): number {
+  const fitsTwice = Math.min(0.4 * limit, 0.45 * limit - PROGRAM_BYTES);
+  // If that is not enough, the next message asks for less again.
+  return Math.min(fitsTwice, 0.75 * dataBytes);
+}
+
 /** @param successor the pod that will be the master after this sync, and will need the same room for the next ones */
 export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedPod): string {
   const { server, pod, usage } = source;
@@ -29,7 +39,7 @@ export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedP
   if (evicts(source) && pod.memoryLimit !== undefined) {
     const advised = serverOf(facts, server.name);
     if (hasGaps(source)) return ADVICE.defragment(advised).text;
-    return `evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(advised, Math.min(0.4 * pod.memoryLimit, 0.75 * usage.dataBytes)).text}`;
+    return `evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(advised, maxmemoryWithRoom(pod.memoryLimit, usage.dataBytes)).text}`;
   }
   const { namespace } = facts.group;
   const own = resizeCommand(namespace, { ...pod, name: server.name }, bytes);

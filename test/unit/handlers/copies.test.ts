@@ -173,7 +173,21 @@ test.for<[string, CopyLoad["lastFork"], boolean]>([
 ])("an adoption believes the server's last save, which %s", ([, lastFork, begins]) => {
   const { actions, said } = new Rounds().run(5, ADOPTION, { ...FULL_CACHE, ...(lastFork && { lastFork }) });
   expect(actions).toEqual(begins ? ["copy from f to a"] : []);
-  expect(said.endsWith("redis-cli config set maxmemory 51mb")).toBe(!begins);
+  expect(said.endsWith("redis-cli config set maxmemory 41mb")).toBe(!begins);
+});
+
+test.for([128, 256, 1024, 32_768])("the advised maxmemory lets the adoption of a full cache begin: %i MiB", (limit) => {
+  const cacheOf = (maxmemory: number): Sender => ({
+    ...FULL_CACHE,
+    limit,
+    maxmemory,
+    used: maxmemory + 15,
+    changesPerS: 100_000,
+  });
+  const rounds = new Rounds().run(5, ADOPTION, cacheOf(0.75 * limit));
+  expect(rounds.actions).toEqual([]);
+  const advised = Number(/maxmemory (\d+)mb$/.exec(rounds.said)?.[1]);
+  expect(rounds.run(5, ADOPTION, cacheOf(advised)).actions).toContain("copy from f to a");
 });
 
 test("an adoption counts more than 8 KiB for a change, if the fork shows that", () => {
@@ -215,7 +229,7 @@ test("a full sync near the limit is aborted, and each pause is twice as long", (
   for (const pauseS of [15, 30, 60]) {
     expect(rounds.run(1, SYNCING, forkOf(11)).actions).toEqual([`tune a ${DELAY}=${pauseS}`, "break copy from a to b"]);
     expect(rounds.run(pauseS - 1, GROUP, FULL_CACHE).actions).toEqual([]);
-    expect(rounds.said).toMatch(/CopyPostponed: .* --pod a -- config set maxmemory 51mb$/m);
+    expect(rounds.said).toMatch(/CopyPostponed: .* --pod a -- config set maxmemory 41mb$/m);
     expect(rounds.run(1, GROUP, FULL_CACHE).actions).toEqual([`tune a ${DELAY}=1`]);
   }
   expect(rounds.run(1, GROUP, FULL_CACHE).tuning).toEqual([]);
@@ -225,7 +239,7 @@ test("an abort by the guard is reported, and begins a pause", () => {
   const rounds = new Rounds().run(2, GROUP, { ...FULL_CACHE, aborts: 3 });
   expect([rounds.actions, rounds.said]).toEqual([[], expect.not.stringContaining("CopyBrokenOff")]);
   expect(rounds.run(1, GROUP, { ...FULL_CACHE, aborts: 4 }).actions).toEqual([`tune a ${DELAY}=15`]);
-  expect(rounds.said).toMatch(/CopyBrokenOff: the guard .* config set maxmemory 51mb$/m);
+  expect(rounds.said).toMatch(/CopyBrokenOff: the guard .* config set maxmemory 41mb$/m);
 });
 
 test("a cache whose evicted keys stay resident is told to defragment", () => {
