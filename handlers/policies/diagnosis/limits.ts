@@ -13,6 +13,8 @@ import { moreMemory } from "./what-helps.ts";
 
 /** The share of a limit at which the warning begins. The kernel gives no second chance, so its warning is earlier. */
 const WARN_AT = { container: 0.8, server: 0.9 } as const;
+/** The share of the container's limit that a full cache may use beyond its maxmemory, and in all. */
+const FULL_CACHE = { overhead: 0.2, atMost: 0.95 } as const;
 /** A warning ends this far below its start, so that a value near the threshold gives one Warning. */
 const MARGIN = 0.05;
 
@@ -48,10 +50,18 @@ interface Limit {
 const over = (used: number, limit: number | undefined, share: number): number | undefined =>
   limit === undefined || limit <= 0 ? undefined : used / limit - share;
 
+/** A cache is meant to be full, and its data cannot grow. So its usual overhead must not raise a Warning that never ends. */
+function memoryLowAt({ pod: { memoryLimit = Number.POSITIVE_INFINITY }, usage }: Server): number {
+  const maxmemoryShare = usage.maxmemory / memoryLimit;
+  if (usage.policy === "noeviction" || maxmemoryShare >= WARN_AT.container) return WARN_AT.container;
+  const usualShare = Math.min(maxmemoryShare + FULL_CACHE.overhead, FULL_CACHE.atMost);
+  return Math.max(WARN_AT.container, usualShare);
+}
+
 const LIMITS: readonly Limit[] = [
   {
     reason: REASON.MemoryLow,
-    excess: ({ pod, usage }) => over(usage.bytes, pod.memoryLimit, WARN_AT.container),
+    excess: (server) => over(server.usage.bytes, server.pod.memoryLimit, memoryLowAt(server)),
     counters: [],
     message: ({ pod, usage }) =>
       withHelp(

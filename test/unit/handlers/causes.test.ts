@@ -231,6 +231,18 @@ describe("a limit", () => {
     expect(warningsOf({ info: { a } }, { at: "1s", info: { a } })).toEqual([[], []]);
   });
 
+  test.each([
+    [48, "allkeys-lru", 56, false],
+    [48, "allkeys-lru", 61, true],
+    [48, "noeviction", 56, true],
+    [32, "allkeys-lru", 52, true],
+    [56, "allkeys-lru", 52, true],
+    [0, "allkeys-lru", 52, true],
+  ])("with maxmemory %i of 64 MiB and %s, an RSS of %i MiB is a Warning: %s", (maxmemory, policy, rss, warns) => {
+    const a = { maxmemory: maxmemory * MIB, maxmemory_policy: policy, used_memory_rss: rss * MIB };
+    expect(warningsOf({ info: { a } })).toEqual([warns ? one(/MemoryLow/) : []]);
+  });
+
   test("memory that moves around the threshold gives one text", () => {
     const rounds = [52, 50, 53, 50].map((used, at) => ({ at: `${at}m`, info: { a: { used_memory: used * MIB } } }));
     const all = warningsOf(...rounds).flat();
