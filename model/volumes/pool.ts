@@ -80,7 +80,7 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
   const existing = (value: unknown): string[] =>
     list(value).filter((name) => claims.has(name) || (name === original && isInline(original)));
   // An original that was deleted and created again has none of the group's data. It is empty, or restored by the user.
-  const isReplaced = stored.uid !== claims.get(original)?.metadata?.uid;
+  const isReplaced = stored.uid !== claims.get(original)?.metadata?.uid && !areAllRestored(stored.siblingUids, claims);
   const current = existing(stored.current).filter((name) => name !== original || !isReplaced);
   const record = {
     current,
@@ -92,6 +92,16 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
   };
   const wasReplaced = (isReplaced || stored.replaced === true) && claims.has(original);
   return { original, claims, record: { ...record, ...(wasReplaced && { replaced: true }) } };
+}
+
+/** A backup tool creates all claims anew, with their annotations. The record then describes them as it did their sources. */
+function areAllRestored(storedUids: unknown, claims: Pool["claims"]): boolean {
+  const recorded = Object.entries(entriesOf(storedUids, claims, (uid) => uid));
+  const isRestored = ([name, uid]: [string, unknown]): boolean => {
+    const metadata = claims.get(name)?.metadata;
+    return metadata?.uid !== uid && metadata?.annotations?.[POOL.record] !== undefined;
+  };
+  return recorded.length > 0 && recorded.every(isRestored);
 }
 
 export const poolRecordText = (
@@ -106,6 +116,7 @@ export const poolRecordText = (
     zoneLostAt,
     sharingFolder,
     uid: claims.get(original)?.metadata?.uid,
+    siblingUids: byClaim(siblingsOf({ claims }), (name) => claims.get(name)?.metadata?.uid),
     replaced: current.includes(original) ? undefined : record.replaced,
   });
 
