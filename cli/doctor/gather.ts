@@ -71,6 +71,8 @@ export async function gather(target: Target): Promise<Facts> {
   const items = <T extends KubeObject>(what: string, path: string, query = {}): Promise<T[] | undefined> =>
     try_(what, listTrimmed<T>(kube, path, query));
 
+  // Before the clock: a Lease that is renewed after the clock was read would look like a node whose clock is ahead.
+  const leases = await items<Lease>("the nodes' leases", PATH.leases("kube-node-lease"));
   const before = Date.now();
   const review = try_(
     "the API server's clock",
@@ -104,7 +106,6 @@ export async function gather(target: Target): Promise<Facts> {
     services,
     budgets,
     events,
-    leases,
     dns,
     groups,
     rights,
@@ -122,7 +123,6 @@ export async function gather(target: Target): Promise<Facts> {
     items<Service>("Services", PATH.services(namespace)),
     items<PodDisruptionBudget>("PodDisruptionBudgets", PATH.podDisruptionBudgets(namespace)),
     items<CoreEvent>("Events", PATH.events(namespace), { fieldSelector: `reason=${REASON.SelectorRepaired}` }),
-    items<Lease>("the nodes' leases", PATH.leases("kube-node-lease")),
     items<EndpointSlice>("the DNS Service", PATH.endpointSlices("kube-system"), { labelSelector: "k8s-app=kube-dns" }),
     try_("the groups", readStatus(target)),
     try_("the rights of redis-ha", askRights(target, withGroups, withOwnHandlers)),
