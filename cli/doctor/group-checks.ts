@@ -12,6 +12,7 @@ import { unarmedGuards } from "../status/guard-words.ts";
 import { type Check, type Facts, finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 import { awaitedBy, whileWaiting } from "./passing.ts";
+import { awaitedSize } from "./risks.ts";
 import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const states: Check = ({ groups }) =>
@@ -125,6 +126,12 @@ export const selectors: Check = ({ events, groups, services, now }) => {
     );
 };
 
+/** Guards need a majority without the master, so no wait arms those of one or two pods. */
+function staysTooSmall(facts: Facts, name: string): boolean {
+  const group = groupsOf(facts).find((one) => one.name === name);
+  return group !== undefined && group.sentinels.length < 3 && awaitedSize(facts, group) === undefined;
+}
+
 /** Reports guards that are not armed. These are hints, because Sentinel still replaces a lost master. Pure. */
 export const guards: Check = (facts) =>
   facts.groups.flatMap((group) => {
@@ -133,7 +140,7 @@ export const guards: Check = (facts) =>
     return unarmedGuards(keepsMasterless(restore) ? [] : pods).flatMap(({ pods, state, why, help }) => {
       const message = `${name}: the guard is not armed in ${pods}: ${why}. A lost master is replaced only after down-after (docs/guard.md)`;
       const removal = state === "settings" ? removalOfLowSettings(facts, name) : undefined;
-      const isChosen = state === "disabled" || removal !== undefined;
+      const isChosen = state === "disabled" || removal !== undefined || staysTooSmall(facts, name);
       return whileWaiting(isChosen ? undefined : awaitedBy(group), [finding("hint", "guard", message, removal ?? help)]);
     });
   });

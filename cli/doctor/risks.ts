@@ -5,6 +5,7 @@ import type { Pod } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, budgetName, LABEL, masterServiceName } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings/settings.ts";
 import { awaitsGrant } from "../../model/volumes/pool.ts";
 import { asObject } from "../../webhook/json.ts";
@@ -21,11 +22,12 @@ export const sizes: Check = (facts) => {
 };
 
 /** What to wait for while the group has other pods than its workloads ask for. */
-function awaitedSize(facts: Facts, group: GroupPods): string | undefined {
+export function awaitedSize(facts: Facts, group: GroupPods): string | undefined {
   const pods = new Set([...group.redis.map(({ pod }) => pod), ...group.sentinels]);
+  const isScaledDown = statusOf(facts, group)?.notices.some(({ reason }) => reason === REASON.ScaledDown) === true;
   const isResizing = [...Map.groupBy(pods, (pod) => ownerOf(facts, pod))].some(([owner, own]) => {
     const willGrow = own.length === 1 && own[0]?.metadata?.annotations?.[ANNOTATION.replicas] !== undefined;
-    return owner?.spec?.replicas !== own.length || willGrow;
+    return owner?.spec?.replicas !== own.length || (willGrow && !isScaledDown);
   });
   return isResizing ? awaitedBy(statusOf(facts, group)) : undefined;
 }
