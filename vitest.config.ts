@@ -134,6 +134,14 @@ export default defineConfig({
           hookTimeout: 600_000,
         },
       },
+      {
+        test: {
+          name: "life",
+          include: ["test/life/*.test.ts"],
+          // The first run makes the images.
+          hookTimeout: 1_800_000,
+        },
+      },
       "test/protocol/vitest.config.ts",
       "test/conformance/vitest.config.ts",
       {

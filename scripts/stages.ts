@@ -44,6 +44,7 @@ const CI_ON_CLUSTER = [
   "full-cache",
   "handover",
   "leave-group",
+  "life",
   "minority",
   "planned-changes",
   "pod-name",
@@ -162,6 +163,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
       all: inFull("install"),
     },
   },
+  life: { what: "three applications live through a year", limitMinutes: 120, from: { all: inFull("life") } },
   cluster: {
     what: "groups on a real Kubernetes cluster",
     limitMinutes: 480,

@@ -26,6 +26,11 @@ const vitest = (project: string, ...files: string[]): Suite["command"] => [
 ];
 
 export const SUITES: Readonly<Record<string, Suite>> = {
+  life: {
+    what: "a cache, a job queue and a session store live through a year; -t NAME chooses applications or steps",
+    command: vitest("life"),
+    partOfAll: true,
+  },
   crash: {
     what: "kill or stop the leading handler at each step of a failover and a hand-over",
     command: vitest("cluster", "test/e2e/crash.test.ts"),

@@ -1,6 +1,7 @@
 /** This check of `redis-ha doctor` prints the lines that make settings and users last that only the servers' memory has. Pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import type { GroupId } from "../../model/facts.ts";
 import { MIB } from "../../model/status/pod-remarks.ts";
 import { listed } from "../../model/text/short.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
@@ -41,6 +42,12 @@ function ofUsers(group: string, names: readonly string[]): Finding[] {
 
 const sizeText = (bytes: number): string => (bytes > 0 && bytes % MIB === 0 ? `${bytes / MIB}mb` : String(bytes));
 
+/** redis-ha asks for a lower maxmemory when a full sync has no room. The cache should not stay smaller unnoticed. */
+function ofLoweredMaxmemory(group: GroupId, running: number, configured: number): Finding {
+  const message = `${group.namespace}/${group.cluster} runs with maxmemory ${sizeText(running)}, less than the ${sizeText(configured)} of its manifest`;
+  return finding("hint", "run-time", message, ADVICE.restoreMaxmemory(group, sizeText(configured)));
+}
+
 /** Asks the newest pod, because it has the present manifest. */
 export const runTimeMaxmemory: Check = (facts) =>
   ofNewestPods(facts, (newest) => {
@@ -48,7 +55,9 @@ export const runTimeMaxmemory: Check = (facts) =>
     const { memory, configuredMaxmemoryBytes: configured } = pods.find(({ name }) => name === newest.fact.name) ?? {};
     const running = memory?.maxmemoryBytes ?? 0;
     const isCarried = runTime?.settings.some((line) => line.startsWith("maxmemory ")) === true;
-    if (memory === undefined || configured === undefined || configured === running || isCarried) return [];
+    if (memory === undefined || configured === undefined || configured === running) return [];
+    const hints = running > 0 && running < configured ? [ofLoweredMaxmemory(newest.group, running, configured)] : [];
+    if (isCarried) return hints;
     const message = `${newest.group.name} has maxmemory ${sizeText(running)} only in memory. When all pods restart at once, or a rollout changes the configuration, it is ${sizeText(configured)} again`;
     const mend = ADVICE.setServerOption(
       newest.workload,
@@ -56,5 +65,5 @@ export const runTimeMaxmemory: Check = (facts) =>
       "maxmemory",
       sizeText(running),
     );
-    return [finding("warning", "run-time", message, mend)];
+    return [finding("warning", "run-time", message, mend), ...hints];
   });

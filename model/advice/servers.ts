@@ -66,6 +66,10 @@ export const ON_SERVERS = {
     const set = onServer(server, `config set maxmemory ${Math.max(1, Math.floor(bytes / MIB))}mb`);
     return say`To lower maxmemory now, run: ${set}`;
   }),
+  restoreMaxmemory: change(({ namespace, cluster }: GroupId, size: string) => {
+    const set = command(shell`redis-ha cli ${namespace}/${cluster} -- config set maxmemory ${size}`);
+    return say`if you lowered it only to make room for a full sync, set it back when all pods have the data: ${set}`;
+  }),
   // By default Redis leaves the first 100 MB of gaps alone, and works with a hundredth of a core.
   defragment: change((server: AdvisedServer) => {
     const set = onServer(server, "config set activedefrag yes active-defrag-ignore-bytes 1mb active-defrag-cycle-min 25");

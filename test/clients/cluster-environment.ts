@@ -2,7 +2,7 @@
  * Runs the quickstart's group on three nodes of a real cluster. The client programs run on a fourth node. They use the
  * cluster's DNS and that node's kube-proxy.
  */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,7 +13,7 @@ import { Site } from "../../bench/failover/site.ts";
 import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, heal, nodeCommand, partition, poweroff, poweron, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
-import { DNS_SERVICE_ADDRESS } from "../../scripts/cluster/layout.ts";
+import { withClusterDns } from "../../scripts/driver/cluster-dns.ts";
 import { setNodeAgent, untilGuarded } from "../../scripts/driver/lost-node.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { type Environment, writersIn } from "./environment.ts";
@@ -23,9 +23,6 @@ const CUT_OFF_MS = 30_000;
 const NODE_OFF = "the master's node loses its power and stays off";
 const OTHER_MASTER_MS = 60_000;
 const BATCH = 500;
-
-/** Makes a program use the cluster's DNS, by mounting another resolv.conf for this process only. */
-const WITH_DNS = 'mount --bind "$1" /etc/resolv.conf && shift && exec "$@"';
 
 export interface ClusterOptions {
   readonly cluster: string;
@@ -74,10 +71,7 @@ async function environmentOf(
   const { group } = stack;
   const { client } = group;
   const target = await group.throughService();
-  const resolv = join(folder, "resolv.conf");
-  const search = [`${stack.namespace}.svc.cluster.local`, "svc.cluster.local", "cluster.local"].join(" ");
-  writeFileSync(resolv, `search ${search}\nnameserver ${DNS_SERVICE_ADDRESS}\noptions ndots:5\n`);
-  const ownMounts = ["unshare", "--mount", "--propagation", "private", "sh", "-c", WITH_DNS, "sh", resolv];
+  const ownMounts = withClusterDns(stack.namespace, folder);
   return {
     kind: "cluster",
     target,

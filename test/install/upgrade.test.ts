@@ -4,7 +4,6 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { env } from "node:process";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { installCommit } from "../../bench/failover/versions.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -17,9 +16,9 @@ import { countOf, seed } from "../e2e/lib/data.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import { underFault, verdict } from "../e2e/lib/fault.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
+import { LAST_RELEASE } from "./lib/last-release.ts";
 import { emptyCluster, type OwnCluster } from "./lib/own-cluster.ts";
 
-const RELEASE = env.REDIS_HA_UPGRADE_FROM ?? "cc20cc90";
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const KEYS = 1000;
 const ROLLOUT_S = 240;
@@ -53,12 +52,12 @@ beforeAll(async () => {
   cluster = await emptyCluster("upgrade");
   // A build beside running groups would take their CPU time.
   const images = await buildProjectImages();
-  examples = join(await installCommit(cluster.k8s, cluster.name, RELEASE), "manifests", "examples");
+  examples = join(await installCommit(cluster.k8s, cluster.name, LAST_RELEASE), "manifests", "examples");
   const remaining = EXAMPLES.filter((one) => existsSync(fileOf(one))).values();
   const startRemaining = async () => {
     for (const example of remaining) {
       const group = await startExample(example);
-      await seed(group, "old", KEYS, RELEASE, EXPECTED.replicas);
+      await seed(group, "old", KEYS, LAST_RELEASE, EXPECTED.replicas);
       running.set(example.file, { group, master: (await group.master()).name, history: await group.history() });
     }
   };
@@ -68,9 +67,9 @@ beforeAll(async () => {
 
 afterAll(async () => await cluster?.remove());
 
-describe.concurrent(`after the upgrade from ${RELEASE}`, () => {
+describe.concurrent(`after the upgrade from ${LAST_RELEASE}`, () => {
   test.for(EXAMPLES)("$file keeps its master and data, and survives a hand-over and a roll-out", async (example, context) => {
-    if (!running.has(example.file)) context.skip(`${RELEASE} has no such example`);
+    if (!running.has(example.file)) context.skip(`${LAST_RELEASE} has no such example`);
     const { expect } = context;
     const { k8s } = cluster;
     const { group, master, history } = running.get(example.file);
@@ -89,12 +88,12 @@ describe.concurrent(`after the upgrade from ${RELEASE}`, () => {
     }
     await waitUntil("a whole group of new pods", WHOLE_MS, async () => await group.whole(EXPECTED, { lists: false }));
     expect((await verdict(group)).missing).toBe(0);
-    expect(await countOf(group, "old", KEYS, RELEASE)).toBe(KEYS);
+    expect(await countOf(group, "old", KEYS, LAST_RELEASE)).toBe(KEYS);
     await removeNamespace(k8s, namespace);
   });
 
   test.for(EXAMPLES)("its example $file starts anew", async (example, { skip, expect }) => {
-    if (!running.has(example.file)) skip(`${RELEASE} has no such example`);
+    if (!running.has(example.file)) skip(`${LAST_RELEASE} has no such example`);
     const group = await startExample(example);
     expect(await group.client.command(await group.throughService(), "SET", "new", "yes")).toBe("OK");
     await removeNamespace(cluster.k8s, group.namespace);

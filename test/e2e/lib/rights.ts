@@ -28,6 +28,7 @@ interface Filter {
 
 interface AuditEvent {
   readonly stage?: string;
+  readonly requestReceivedTimestamp?: string;
   readonly verb?: string;
   readonly requestURI?: string;
   readonly user?: { readonly username?: string; readonly extra?: Readonly<Record<string, readonly string[]>> };
@@ -84,6 +85,20 @@ export async function askedBy(
       denied.set(right, `${event.requestURI}: ${event.annotations?.["authorization.k8s.io/reason"] ?? "no role allows it"}`);
   }
   return { used, denied };
+}
+
+/** The namespaces in which any service account of `namespace` has changed an object since a time. */
+export async function namespacesWrittenBy(namespace: string, cluster: string, since: Date): Promise<string[]> {
+  const accounts = `system:serviceaccount:${namespace}:`;
+  const written = new Set<string>();
+  for await (const line of linesOf(auditLogPaths({ name: cluster }))) {
+    if (!line.includes(accounts) || /"verb":"(get|list|watch)"/.test(line)) continue;
+    const { user, objectRef, responseStatus, requestReceivedTimestamp = 0 } = eventOf(line) ?? {};
+    const isAccepted = (responseStatus?.code ?? 0) < 300;
+    const counts = user?.username?.startsWith(accounts) && isAccepted && new Date(requestReceivedTimestamp) >= since;
+    if (counts && objectRef?.namespace !== undefined) written.add(objectRef.namespace);
+  }
+  return [...written];
 }
 
 async function* linesOf(files: readonly string[]): AsyncGenerator<string> {

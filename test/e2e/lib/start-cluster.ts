@@ -5,6 +5,7 @@ import { downloadCrun } from "../../../scripts/cluster/build/crun.ts";
 import { up } from "../../../scripts/cluster/cluster.ts";
 import { ipFamilyOf } from "../../../scripts/cluster/families.ts";
 import { IMAGES } from "../../../scripts/cluster/images/preloaded.ts";
+import type { UpOptions } from "../../../scripts/cluster/lifecycle.ts";
 
 /** The server images on the nodes. REDIS_HA_E2E_IMAGES names fewer, for a run that does not need all. */
 export const NODE_IMAGES: readonly string[] = env.REDIS_HA_E2E_IMAGES?.split(",") ?? IMAGES;
@@ -15,8 +16,10 @@ export async function binaries(version: string): Promise<Binaries> {
   return env.REDIS_HA_E2E_RUNTIME === "runc" ? built : { ...built, crun: await downloadCrun() };
 }
 
+export type ClusterShape = Pick<UpOptions, "nodes" | "images">;
+
 /** REDIS_HA_E2E_KUBERNETES chooses the version, and REDIS_HA_E2E_IP_FAMILY the addresses. */
-export async function startCluster(name: string): Promise<void> {
+export async function startCluster(name: string, shape: ClusterShape = {}): Promise<void> {
   const kubernetes = env.REDIS_HA_E2E_KUBERNETES;
   const ipFamily = ipFamilyOf(env.REDIS_HA_E2E_IP_FAMILY ?? "ipv4");
   // rights.test.ts reads the audit log.
@@ -26,6 +29,7 @@ export async function startCluster(name: string): Promise<void> {
     auditLog: true,
     binaries,
     ipFamily,
+    ...shape,
     ...(kubernetes === undefined ? {} : { kubernetes }),
   });
 }

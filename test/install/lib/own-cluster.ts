@@ -2,7 +2,7 @@
 import { env } from "node:process";
 import { down } from "../../../scripts/cluster/cluster.ts";
 import { connectK8s, type K8s } from "../../../scripts/driver/k8s.ts";
-import { startCluster } from "../../e2e/lib/start-cluster.ts";
+import { type ClusterShape, startCluster } from "../../e2e/lib/start-cluster.ts";
 
 export interface OwnCluster {
   readonly name: string;
@@ -10,10 +10,10 @@ export interface OwnCluster {
   remove(): Promise<void>;
 }
 
-export async function emptyCluster(purpose: string): Promise<OwnCluster> {
+export async function emptyCluster(purpose: string, shape: ClusterShape = {}): Promise<OwnCluster> {
   const name = `${env.REDIS_HA_E2E_CLUSTER ?? "e2e"}-${purpose}`;
   await down({ name });
-  await startCluster(name);
+  await startCluster(name, shape);
   const k8s = connectK8s({ cluster: name });
   return {
     name,

@@ -182,6 +182,12 @@ test("a maxmemory that was raised only in memory gets the patch that keeps it", 
   expect(findings).toMatchObject([{ level: "warning", mend: expect.stringContaining('containers/0/args/3","value":"512mb"') }]);
 });
 
+test("a maxmemory that was lowered only in memory also gets the command that sets it back", () => {
+  const { findings } = diagnose(withAnswers({ configuredMaxmemoryBytes: 2 ** 30 }), true);
+  const commands = ["redis-ha cli shop/store -- config set maxmemory 1024mb"];
+  expect(findings).toMatchObject([{ level: "warning" }, { level: "hint", advice: { commands } }]);
+});
+
 test("missing Secrets are named, and neither tls nor archive passes", () => {
   const tlsSecrets = [{ namespace: "shop", cluster: "store", secret: "store-tls", service: "store-master", data: undefined }];
   const facts = { ...factsOf(EXAMPLE), tlsSecrets, missingArchiveSecrets: ["shop/store-archive"] };

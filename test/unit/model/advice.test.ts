@@ -11,7 +11,9 @@ import { UNFOLLOWED } from "../../advice/unfollowed.ts";
 const TESTS = join(import.meta.dirname, "../..");
 
 test("a piece that changes something is either followed by a test or listed", () => {
-  const sources = globSync("{e2e,boot}/**/*.test.ts", { cwd: TESTS }).map((file) => readFileSync(join(TESTS, file), "utf8"));
+  const sources = globSync(["{e2e,boot}/**/*.test.ts", "life/*.ts"], { cwd: TESTS }).map((file) =>
+    readFileSync(join(TESTS, file), "utf8"),
+  );
   const followed = new Set([...sources.join().matchAll(/\bfollow\w*\(\s*ADVICE\.(\w+)\(/g)].map(([, name]) => name));
   const listed = Object.keys(UNFOLLOWED);
   const unfollowed = Object.entries(PIECES).filter(([name, { effect }]) => effect === "change" && !followed.has(name));

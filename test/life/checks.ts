@@ -1,0 +1,91 @@
+/** What must hold after each step. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect } from "vitest";
+import { levelOf, REASON } from "../../model/reasons.ts";
+import { GROUP_SIZE } from "./deploy-tools.ts";
+import type { Life } from "./life.ts";
+
+/** Longer than redis-ha needs to move a pod off a crowded node. */
+const TRUTH_MS = 150_000;
+/** Each try starts a program, which would take the servers' CPU time. */
+const PAUSE_MS = 3000;
+/** Buffers of replicas and clients count toward maxmemory, so a full cache has a little less data. */
+const FULL_SHARE = 0.8;
+
+/** With fewer than three pods or nodes, the loss of a node does stop the writes. */
+const isAtRisk = ({ replicas, world }: Life): boolean => Math.min(replicas, world.nodes) < GROUP_SIZE;
+
+/** The Warnings that only tell what the steps have done. `kubectl scale` leaves the annotation that asks for three pods. */
+const trueWarnings = ({ hasCrashed, isGroup, replicas, application }: Life): string[] => [
+  ...(hasCrashed ? [REASON.ServerKilled] : []),
+  ...(isGroup && replicas === 1 && application.deployedBy === "kubectl" ? [REASON.ScaledDown] : []),
+];
+
+async function statusIsTrue(life: Life): Promise<void> {
+  const { stdout, stderr } = await life.redisHa("status", "--json");
+  const [status] = JSON.parse(stdout || "[]");
+  if (!life.isGroup && status === undefined) return expect(stderr).toMatch(/no group/);
+  const warnings = status.notices.filter(({ reason }) => levelOf(reason) !== "info" && !trueWarnings(life).includes(reason));
+  expect(warnings, JSON.stringify(warnings)).toEqual([]);
+  if (!life.isGroup) return expect(status.intended?.condition).toBe("left");
+  if (life.replicas === 0) return expect(status.intended?.condition).toBe("stopped");
+  const master = await life.servingPod();
+  const { state, writes, intended } = status;
+  const verdict = { state, writes, intended };
+  expect(verdict, JSON.stringify(verdict)).toEqual({ state: "ok", writes: { accepted: true } });
+  expect([status.master, ...status.leadsTo]).toEqual([master, master]);
+  expect(status.pods.map(({ name }) => name).sort()).toEqual((await life.pods()).map(({ metadata }) => metadata?.name).sort());
+  expect([status.replicas.attached, await life.info("connected_slaves")]).toEqual([life.replicas - 1, life.replicas - 1]);
+}
+
+async function doctorIsTrue(life: Life): Promise<void> {
+  const { stdout, stderr } = await life.redisHa("doctor", "--json");
+  if (!life.isGroup && stdout === "") return expect(stderr).toMatch(/no group/);
+  const { findings } = JSON.parse(stdout);
+  const isTrue = ({ check, message }) =>
+    (check === "survival" && isAtRisk(life)) || (["data", "quorum"].includes(check) && life.replicas === 1) || trueWarnings(life).some((reason) => message.includes(`: ${reason}: `));
+  const isFalseAlarm = (finding) => finding.level === "broken" || (finding.level === "warning" && !isTrue(finding));
+  // The step has ended, so waiting cannot help. But doctor calls a PVC unused only when no new pod has come for a while.
+  const mayGetPods = life.isGroup && life.replicas > 0;
+  const waitsInVain = ({ check, mend }) => /^wait/i.test(mend) && !(check === "claims" && mayGetPods);
+  const wrong = findings.filter((finding) => isFalseAlarm(finding) || waitsInVain(finding));
+  expect(wrong, wrong.map(({ level, check, message, mend }) => `${level} ${check}: ${message}; ${mend}`).join("\n")).toEqual([]);
+}
+
+/** A pending alert counts too, because it would fire if nothing changed. */
+async function noAlertStands(life: Life): Promise<void> {
+  const { query } = life.world.monitoring;
+  if (life.isGroup) {
+    const [pods] = await query(`max(redis_ha_group_redis_pods{namespace="${life.namespace}"})`);
+    expect(pods?.value[1], "the pods that Prometheus sees").toBe(String(life.replicas));
+  }
+  // All nodes share the cores of one machine, which does slow the webhook down.
+  const trueAlerts = ["RedisHaAdmissionSlow", ...(isAtRisk(life) && life.isGroup ? ["RedisHaAtRisk"] : [])];
+  const alerts = await query(`ALERTS{namespace="${life.namespace}"} or ALERTS{group=""}`);
+  const standing = alerts
+    .map(({ metric }) => metric)
+    .filter(({ alertname, reason }) => !trueAlerts.includes(alertname) && !trueWarnings(life).includes(reason));
+  expect(standing, JSON.stringify(standing)).toEqual([]);
+}
+
+async function cacheIsFull(life: Life): Promise<void> {
+  const { maxmemory } = life.application;
+  if (maxmemory === undefined || life.replicas === 0) return;
+  expect(await life.info("maxmemory")).toBe(maxmemory);
+  expect(await life.info("used_memory_dataset")).toBeGreaterThan(FULL_SHARE * maxmemory);
+}
+
+/** Returns what does not hold. The application can live on with these problems, so they do not end its test. */
+export async function problemsOf(life: Life): Promise<string[]> {
+  const soon = async (what, check) => {
+    const pauseAndThrow = async (error) => await sleep(PAUSE_MS).then(() => Promise.reject(error));
+    await life.until(what, () => check(life).catch(pauseAndThrow), TRUTH_MS);
+  };
+  const results = await Promise.allSettled([
+    cacheIsFull(life),
+    soon("no alert", noAlertStands),
+    soon("a true status", statusIsTrue).then(() => soon("a true doctor", doctorIsTrue)),
+    soon("untouched namespaces", () => life.world.bystander.expectUntouched(life.world.namespaces)),
+  ]);
+  return results.flatMap((result) => (result.status === "rejected" ? [result.reason.message] : []));
+}

@@ -1,0 +1,264 @@
+/** What happens to an application in a year. Each step begins and ends with a healthy Redis. */
+import { join } from "node:path";
+import { expect } from "vitest";
+import { installCommit } from "../../bench/failover/versions.ts";
+import { isReady } from "../../scripts/driver/group.ts";
+import { installFromSources, signal } from "../../scripts/driver/k8s.ts";
+import { say } from "../../scripts/driver/wait.ts";
+import { diagnose } from "../e2e/lib/diagnose.ts";
+import { LAST_RELEASE } from "../install/lib/last-release.ts";
+import { MAINTENANCE_FILE } from "./applications.ts";
+import { BYSTANDER_LABEL } from "./bystander.ts";
+import { problemsOf } from "./checks.ts";
+import type { Period } from "./client/ledger.ts";
+import { copyNamespace } from "./copy-namespace.ts";
+import { GROUP_SIZE, withCommits, withKubectl } from "./deploy-tools.ts";
+import { Life, STEP_MS } from "./life.ts";
+import { makeRoomIfAsked } from "./person.ts";
+import type { World } from "./world.ts";
+
+export interface Step {
+  readonly title: string;
+  /** It happens once, to all applications. */
+  inCluster?(world: World): Promise<void>;
+  /** Returns the period whose writes may be gone afterwards, if there is one. */
+  take?(life: Life): Promise<Period | undefined>;
+  /** true: another release runs the group, so only the client and the data are checked */
+  readonly isOtherRelease?: true;
+  /** true: the applications take turns, because two cores are too few for all at once */
+  readonly isInTurns?: true;
+}
+
+/** Replication is asynchronous. A crash may lose the writes of this time, and a backup from a replica may lack them. */
+const LAG_MS = 1000;
+const MARK = "mark";
+const ADD_PAGES =
+  "for i = 1, 200 do redis.call('set', 'page:' .. redis.call('incr', 'pages'), string.rep('x', 4000), 'ex', 86400) end";
+
+/** Does in seconds what the cache's own traffic would do in minutes. */
+async function warmUp(life: Life): Promise<void> {
+  await life.untilRolledOut();
+  await life.client.call("untilWorking");
+  if (life.application.maxmemory === undefined) return;
+  const evicted = await life.info("evicted_keys");
+  while ((await life.info("evicted_keys")) === evicted) {
+    await life.send("EVAL", ADD_PAGES, "0");
+    await life.send("WAIT", String(life.replicas - 1), "5000");
+  }
+}
+
+async function expectSuccess(command): Promise<void> {
+  const { code, stdout, stderr } = await command;
+  expect(code, stdout + stderr).toBe(0);
+}
+
+export const PLAIN: Step = {
+  title: "a plain Redis",
+  take: async (life) => {
+    const { world, namespace, application } = life;
+    life.tool =
+      application.deployedBy === "kubectl"
+        ? withKubectl(world.k8s, namespace, application)
+        : await withCommits(await world.argoCd(), namespace, application);
+    await life.tool.deploy(life.release);
+    await life.untilRolledOut();
+    life.startClient();
+    await warmUp(life);
+    await life.client.call("takeNoticed");
+  },
+};
+
+export const ADOPTION: Step = {
+  title: "adoption",
+  take: async (life) => {
+    const plainPod = await life.servingPod();
+    await life.tool.adopt();
+    Object.assign(life, { isGroup: true, replicas: GROUP_SIZE });
+    if (life.application.maxmemory !== undefined) await makeRoomIfAsked(life, plainPod);
+    await warmUp(life);
+  },
+};
+
+export const NEW_IMAGE: Step = {
+  title: "a new image",
+  take: async (life) => {
+    life.release = { ...life.release, image: life.application.images[1] };
+    await life.tool.deploy(life.release);
+  },
+};
+
+const IMAGE_ROLLBACK: Step = {
+  title: "rollback of the image",
+  take: async (life) => {
+    life.release = { ...life.release, image: life.application.images[0] };
+    await life.tool.rollBack();
+  },
+};
+
+/** The client gets the password in the same release as its Redis. In the end the former one must be refused. */
+async function changePassword(life: Life, password: string, release: () => Promise<void>): Promise<undefined> {
+  const former = life.login;
+  life.release = { ...life.release, password };
+  await release();
+  await life.client.call("redeploy", life.login);
+  await life.untilRolledOut();
+  await life.client.call("untilWorking");
+  await life.until("the end of the former password", async () => {
+    await expect(life.send("AUTH", former.username ?? "default", former.password)).rejects.toThrow("WRONGPASS");
+  });
+}
+
+const NEW_PASSWORD: Step = {
+  title: "a new password",
+  take: (life) => changePassword(life, "second", () => life.tool.deploy(life.release)),
+};
+
+const PASSWORD_ROLLBACK: Step = {
+  title: "rollback of the password",
+  take: (life) => changePassword(life, "first", () => life.tool.rollBack()),
+};
+
+const drainOf = (node: string): Step => ({
+  title: `drain of ${node}`,
+  inCluster: async ({ k8s }) => {
+    const options = ["--ignore-daemonsets", "--delete-emptydir-data", `--pod-selector=!${BYSTANDER_LABEL}`];
+    await k8s.kubectl(["drain", node, ...options], { timeoutMs: STEP_MS }).finally(() => k8s.kubectl(["uncordon", node]));
+  },
+});
+
+export const CRASH: Step = {
+  title: "a crash of the master",
+  take: async (life) => {
+    const master = await life.servingPod();
+    const restarts = async () => {
+      const pod = (await life.pods()).find(({ metadata }) => metadata?.name === master);
+      return pod?.status?.containerStatuses?.find(({ name }) => name === "redis")?.restartCount;
+    };
+    const before = await restarts();
+    await signal(life.world.k8s, life.namespace, master, "redis", "SIGKILL");
+    const killedAt = Date.now();
+    life.hasCrashed = true;
+    await life.until("the restart", async () => expect(await restarts()).not.toBe(before));
+    return [killedAt - LAG_MS, killedAt + LAG_MS / 10];
+  },
+};
+
+export const RESTORE: Step = {
+  title: "a backup and a restore",
+  take: async (life) => {
+    const file = join(life.folder, "backup.rdb");
+    await life.send("SET", MARK, "before the backup");
+    await life.send("WAIT", String(life.replicas - 1), "0");
+    const backupAt = Date.now();
+    await expectSuccess(life.redisHa("backup", file));
+    await life.send("SET", MARK, "after the backup");
+    await expectSuccess(life.redisHa("restore", file, "--yes"));
+    const restoredAt = Date.now();
+    await life.client.call("untilWorking");
+    expect(await life.send("GETDEL", MARK)).toBe("before the backup");
+    return [backupAt - LAG_MS, restoredAt];
+  },
+};
+
+const COPY: Step = {
+  title: "a copy into another namespace",
+  isInTurns: true,
+  take: async (life) => {
+    const { world, application, release, replicas } = life;
+    await life.send("SET", MARK, "original");
+    await saveAsBackupHook(life);
+    const copy = Object.assign(await Life.inNewNamespace(world, application), { release, replicas, isGroup: true });
+    try {
+      copy.startClient();
+      await copyNamespace(world.k8s, life.namespace, copy.namespace);
+      await warmUp(copy);
+      expect(await copy.send("SET", MARK, "copy", "GET")).toBe(application.hasVolumes ? "original" : null);
+      // A write that went to the original is missing here.
+      expect((await copy.client.call("compare")).lost).toEqual([]);
+      expect(await problemsOf(copy)).toEqual([]);
+    } catch (error) {
+      say(await diagnose(world.k8s, copy.namespace, []));
+      throw error;
+    } finally {
+      await copy.end();
+    }
+    expect(await life.send("GETDEL", MARK)).toBe("original");
+  },
+};
+
+/** Without an append-only file, the volume of a plain Redis too has only what was last saved. */
+async function saveAsBackupHook(life: Life): Promise<void> {
+  if (life.application.hasVolumes && (await life.info("aof_enabled")) === 0) await expectSuccess(life.redisHa("cli", "save"));
+}
+
+export const SCALE_TO_ONE: Step = {
+  title: "scaling to 1",
+  take: async (life) => {
+    if (life.application.kind === "StatefulSet") await putMasterBehindUnreadyPod(life);
+    await life.scale(1);
+  },
+};
+
+/** An OrderedReady StatefulSet must delete its last pod first, whichever other pod is not ready. */
+async function putMasterBehindUnreadyPod(life: Life): Promise<void> {
+  const [middle, last] = [1, 2].map((ordinal) => `${life.application.name}-${ordinal}`);
+  if ((await life.servingPod()) !== last) await expectSuccess(life.redisHa("switchover", "--to", last, "--yes"));
+  await life.world.k8s.kubectl(["-n", life.namespace, "exec", middle, "-c", "redis", "--", "touch", MAINTENANCE_FILE]);
+  await life.until("one unready pod", async () => expect((await life.pods()).map(isReady)).toEqual([true, false, true]));
+}
+
+const SCALE_TO_ZERO: Step = { title: "scaling to 0", take: (life) => life.scale(0) };
+
+const SCALE_BACK: Step = {
+  title: "scaling back to 3",
+  take: async (life) => {
+    const startedAt = Date.now();
+    await life.scale(GROUP_SIZE);
+    await warmUp(life);
+    return life.application.hasVolumes ? undefined : [0, startedAt];
+  },
+};
+
+/** The other steps test this checkout. So the cluster first goes back to the release from which users upgrade. */
+const DOWNGRADE: Step = {
+  title: "redis-ha's last release",
+  isOtherRelease: true,
+  inCluster: async ({ k8s, cluster }) => void (await installCommit(k8s, cluster, LAST_RELEASE)),
+};
+
+const UPGRADE: Step = {
+  title: "upgrade of redis-ha, and a restart",
+  inCluster: ({ k8s, cluster }) => installFromSources(k8s, cluster),
+  take: (life) => life.tool.restart(),
+};
+
+export const LEAVING: Step = {
+  title: "leaving the group",
+  take: async (life) => {
+    await life.scale(1);
+    await life.untilRolledOut();
+    await life.tool.leave();
+    life.isGroup = false;
+  },
+};
+
+export const NODES = ["node-1", "node-2", "node-3"];
+
+export const YEAR: readonly Step[] = [
+  PLAIN,
+  ADOPTION,
+  NEW_IMAGE,
+  IMAGE_ROLLBACK,
+  NEW_PASSWORD,
+  PASSWORD_ROLLBACK,
+  ...NODES.map(drainOf),
+  CRASH,
+  RESTORE,
+  COPY,
+  SCALE_TO_ONE,
+  SCALE_TO_ZERO,
+  SCALE_BACK,
+  DOWNGRADE,
+  UPGRADE,
+  LEAVING,
+];
