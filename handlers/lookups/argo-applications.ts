@@ -3,6 +3,7 @@
  * handlers need no right to read Applications, whose Helm values can hold secrets.
  */
 import type { Kube } from "../../kube/client.ts";
+import { isNotFound } from "../../kube/error.ts";
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent } from "../../kube/types.ts";
@@ -12,7 +13,9 @@ import type { ArgoApplication } from "../../model/workloads/argo-cd.ts";
 import type { Logger } from "../../report/log.ts";
 import { Lookup } from "./lookup.ts";
 
-export const ARGO_EVENTS = "source=argocd-application-controller,involvedObject.kind=Application";
+/** Every account may read which APIs a cluster has. */
+export const ARGO_API = "/apis/argoproj.io";
+const ARGO_EVENTS = "source=argocd-application-controller,involvedObject.kind=Application";
 const STATUS_CHANGED = /^Updated sync status: \w* -> (\w+)$/;
 const SYNC_SUCCEEDED = /^(Partial sync|Sync) operation .*succeeded$/;
 
@@ -45,10 +48,21 @@ export function lookUpStuckApplications(
 }
 
 export async function readStuckApplications(kube: Kube, namespace: string | undefined, now: number): Promise<ArgoApplication[]> {
+  if (!(await mayHaveArgoCd(kube))) return [];
   const histories = new Map<string, SyncHistory>();
   const options = { query: { fieldSelector: ARGO_EVENTS } };
   for await (const _ of pagesOf<CoreEvent>(kube, PATH.events(namespace), MAX.page, options, (event) => add(histories, event)));
   return [...histories.values()].filter((history) => isStuck(history, now)).map(({ application }) => application);
+}
+
+/** To select some Events, the API server reads all from etcd. A cluster without Argo CD must not pay for that. */
+async function mayHaveArgoCd(kube: Kube): Promise<boolean> {
+  try {
+    await kube.get(ARGO_API);
+    return true;
+  } catch (error) {
+    return !isNotFound(error);
+  }
 }
 
 /** The Events of an Application are listed oldest first, because their names end with the time. */

@@ -3,7 +3,7 @@
  * to the simulated API server.
  */
 
-import { ARGO_EVENTS } from "../../../handlers/lookups/argo-applications.ts";
+import { ARGO_API } from "../../../handlers/lookups/argo-applications.ts";
 import type { Kube, KubeRequest, Query, RequestOptions } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { LineStream } from "../../../kube/stream.ts";
@@ -24,7 +24,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
 
   function request<T>(wanted: KubeRequest): Promise<T> {
     // There is no Argo CD. The answer draws no random latency, which would change the course of each recorded plan.
-    if (wanted.query?.fieldSelector === ARGO_EVENTS) return Promise.resolve({ items: [] } as T);
+    if (wanted.path === ARGO_API) return Promise.reject(new KubeError({ status: 404, reason: "NotFound", message: ARGO_API }));
     return new Promise((resolve, reject) => {
       let over = false;
       const finish = (run: () => void): void => {

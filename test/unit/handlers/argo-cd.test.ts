@@ -4,6 +4,7 @@ import { describe, expect, test, vi } from "vitest";
 import { readStuckApplications } from "../../../handlers/lookups/argo-applications.ts";
 import { lookUpArgoDrift } from "../../../handlers/lookups/argo-drift.ts";
 import type { Kube } from "../../../kube/client.ts";
+import { KubeError } from "../../../kube/error.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";
 import { type ArgoApplication, argoTrackingOf } from "../../../model/workloads/argo-cd.ts";
 import type { Logger } from "../../../report/log.ts";
@@ -71,9 +72,15 @@ describe("an Application is stuck", () => {
       const lastTimestamp = new Date(Date.now() - 1000 * Number.parseInt(age, 10)).toISOString();
       return { metadata: { namespace: SHOP.namespace }, involvedObject: SHOP, message, lastTimestamp };
     });
-    const kube = { list: async () => ({ items }) } as unknown as Kube;
+    const kube = { get: async () => ({}), list: async () => ({ items }) } as unknown as Kube;
     expect(await readStuckApplications(kube, undefined, Date.now())).toEqual(isStuck ? [SHOP] : []);
   });
+});
+
+test("a cluster without Argo CD is not asked for its Events", async () => {
+  const get = () => Promise.reject(new KubeError({ status: 404, reason: "NotFound", message: "" }));
+  const kube = { get, list: () => expect.unreachable() } as unknown as Kube;
+  expect(await readStuckApplications(kube, undefined, Date.now())).toEqual([]);
 });
 
 describe("a group with Recreate in Git", () => {
