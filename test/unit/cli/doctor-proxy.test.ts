@@ -46,6 +46,23 @@ test.each([
   expect(unread.filter((what) => what.startsWith("the network"))).toEqual(expected);
 });
 
+test("a slow answer does not look like a node whose clock is ahead", async () => {
+  let time = Date.now();
+  const tenSecondsLater = () => {
+    time += 10_000;
+    return new Date(time).toISOString();
+  };
+  const get = async (path: string): Promise<unknown> => {
+    if (path.endsWith("/kube-node-lease/leases")) return { items: [{ metadata: {}, spec: { renewTime: tenSecondsLater() } }] };
+    if (path.endsWith("/selfsubjectreviews")) return { metadata: { creationTimestamp: tenSecondsLater() } };
+    return await cluster({}).request({ method: "GET", path });
+  };
+  const kube = { request: ({ path }) => get(path), get, list: get, create: get } as unknown as Kube;
+  const { serverNow, nodeLeases } = await gather({ kube, namespace: "shop", system: "redis-ha" });
+  expect(nodeLeases).toHaveLength(1);
+  expect(examine({ ...healthy(), now: serverNow, serverNow, nodeLeases })).toEqual([]);
+});
+
 test.each([
   ["Istio", { initContainers: [{ name: "istio-proxy" }] }, {}],
   ["a dual-stack network with IPv6 first", {}, { podIP: "fd00::1", podIPs: [{ ip: "fd00::1" }, { ip: "10.0.0.1" }] }],
