@@ -18,6 +18,7 @@ const LONG = [
   "advice-protection",
   "guides-on-examples",
   "archive",
+  "life",
   "total-outage",
   "versions",
   "sentinels",

@@ -9,7 +9,7 @@ import { isReady } from "../../scripts/driver/group.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { follow } from "../advice/follow.ts";
-import { isFullRun } from "../full-run.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { script } from "./lib/data.ts";
@@ -140,7 +140,10 @@ class FullCache {
   }
 }
 
-test.concurrent.for(SIZED_IMAGES.flatMap((image) => [75, 90].map((percent) => [percent, image] as const)))(
+const CASES = SIZED_IMAGES.flatMap((image) => [75, 90].map((percent) => [percent, image] as const));
+
+// In a smaller run, life.test.ts has the cache at 75 %.
+forChosen(test.concurrent, CASES, ([percent]) => percent === 90 || isFullRun("ADOPTION"))(
   "a cache at %i percent of its limit gets a replica, a roll-out and a backup, and leaves: %s",
   { timeout: 900_000 },
   async ([percent, image], { k8s, space }) => {
