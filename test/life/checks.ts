@@ -42,8 +42,14 @@ async function doctorIsTrue(life: Life): Promise<void> {
   const { stdout, stderr } = await life.redisHa("doctor", "--json");
   if (!life.isGroup && stdout === "") return expect(stderr).toMatch(/no group/);
   const { findings } = JSON.parse(stdout);
+  const checksThatMayWarn = [
+    ...(isAtRisk(life) ? ["survival"] : []),
+    ...(life.replicas === 1 ? ["data", "quorum"] : []),
+    // The cache has less room than docs/sizing.md recommends.
+    ...(life.application.maxmemory === undefined ? [] : ["memory"]),
+  ];
   const isTrue = ({ check, message }) =>
-    (check === "survival" && isAtRisk(life)) || (["data", "quorum"].includes(check) && life.replicas === 1) || trueWarnings(life).some((reason) => message.includes(`: ${reason}: `));
+    checksThatMayWarn.includes(check) || trueWarnings(life).some((reason) => message.includes(`: ${reason}: `));
   const isFalseAlarm = (finding) => finding.level === "broken" || (finding.level === "warning" && !isTrue(finding));
   // The step has ended, so waiting cannot help. But doctor calls a PVC unused only when no new pod has come for a while.
   const mayGetPods = life.isGroup && life.replicas > 0;
