@@ -28,7 +28,7 @@ const vitest = (project: string, ...files: string[]): Suite["command"] => [
 export const SUITES: Readonly<Record<string, Suite>> = {
   life: {
     what: "a cache, a job queue and a session store live through a year; -t NAME chooses applications or steps",
-    command: vitest("life"),
+    command: vitest("life", "test/life/year.test.ts"),
     partOfAll: true,
   },
   crash: {
