@@ -208,7 +208,7 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     isKnown: serversSay("memory"),
     isForProduction: true,
   },
-  { name: "image", passed: "the server's image has a version", checks: [imageTags] },
+  { name: "image", passed: "the server's image has a digest, or a tag other than latest", checks: [imageTags] },
   {
     name: "password",
     passed: "the servers ask for a password, and no two groups name the same Secret",

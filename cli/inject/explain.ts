@@ -53,7 +53,7 @@ export function explainObject(object: JsonObject, what: string, shape: Shape, de
   );
   const warnings = [...new Set([...typos, ...explanation.warnings])];
   if (adoption === undefined) return { ...explanation, warnings };
-  const heading = `${what} has no annotation of redis-ha. What this command would do while it runs: ${adoption.advice.text}`;
+  const heading = `${what} has no annotation of redis-ha. Assuming that it already runs in a cluster, this is what would happen after: ${adoption.advice.text}`;
   return { ...explanation, heading, warnings, isAssumed: true };
 }
 
@@ -169,9 +169,9 @@ export function renderExplanation(explanation: Explanation, style: ExplainStyle,
     colors.bold(heading),
     ...verdictLines(explanation, colors),
     ...errors.map((error) => `  ${colors.red("error:")} ${error}`),
-    ...foreseen("waits").map((text) => `  ${colors.red("!")} ${text}`),
-    ...foreseen("changes").map((text) => `  - ${text}`),
-    ...warnings.map((warning) => `  ${colors.yellow("!")} ${warning}`),
+    ...foreseen("waits").map((text) => `  ${colors.red("waits:")} ${text}`),
+    ...foreseen("changes").map((text) => `  result: ${text}`),
+    ...warnings.map((warning) => `  ${colors.yellow("warning:")} ${warning}`),
     ...(refusal?.split("\n") ?? []),
     ...foreseen("unchecked").map((text) => colors.dim(`  not checked: ${text}`)),
     ...(style.settings && settings !== undefined
@@ -198,7 +198,9 @@ const partLines = (operations: readonly Operation[], colors: Colors): string[] =
 
 function partNames(operations: readonly Operation[], colors: Colors): string[] {
   const parts = byPart(operations).map(([part]) => part);
-  return parts.length === 0 ? [] : [colors.dim(`  added parts: ${parts.join(", ")}. --verbose shows them`)];
+  return parts.length === 0
+    ? []
+    : [colors.dim(`  redis-ha changes these parts of each pod (--verbose explains them): ${parts.join(", ")}`)];
 }
 
 function diff(before: JsonObject, after: JsonObject, colors: Colors): string[] {

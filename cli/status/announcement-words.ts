@@ -2,7 +2,7 @@
 import type { Announcement } from "../../model/servers/announcement.ts";
 
 const WAY = {
-  hello: "redis-ha announces a new master with Sentinel's own hello message",
+  hello: "normal: redis-ha announces a new master in a hello message and does not need the slower SENTINEL FAILOVER",
   commands: "redis-ha announces a new master with SENTINEL FAILOVER",
   sentinel: "Sentinel chooses a new master",
 } as const satisfies Record<Announcement["by"], string>;

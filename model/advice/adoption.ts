@@ -23,7 +23,7 @@ export const ON_ADOPTION = {
   ),
   watchAdoption: look(
     ({ namespace, cluster }: GroupId) =>
-      say`Follow it with: ${command(shell`redis-ha -n ${namespace} status ${cluster} --watch`)}`,
+      say`Watch progress: ${command(shell`redis-ha -n ${namespace} status ${cluster} --watch`)}`,
   ),
   watchRollOut: look((workload: AdvisedWorkload) => onWorkload(workload, "rollout status")),
   upgradePlainRedis: change(({ namespace, kind, name }: AdvisedWorkload, container: string, image: string) =>

@@ -34,7 +34,7 @@ export function announcementOf(facts: GroupFacts): Announcement | undefined {
     .filter((result) => podsWith(result).length > 0)
     .map((result) => `${result} by the sentinel of ${listed(podsWith(result).sort())}`);
   if (refusals.length > 0) return { by: "commands", why: `the hello message of redis-ha is ${refusals.join(", and ")}` };
-  return podsWith("accepted").length === 0 ? undefined : { by: "hello", why: "the sentinels accept it from redis-ha" };
+  return podsWith("accepted").length === 0 ? undefined : { by: "hello", why: "the sentinels accept that message" };
 }
 
 /**

@@ -61,15 +61,14 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
   const more = needed - siblingsOf(claims).length;
   if (more <= 0) return [];
   const count = `${more}${usesOwnVolume ? " more" : ""} ${more === 1 ? "PVC" : "PVCs"}`;
+  const size = siblingSize(claims, settings);
   const ofDefault = lacksModel(claims)
     ? "in the default storage class"
-    : `like ${isInline(claims.original) ? "the others" : claims.original}`;
+    : `${size === undefined ? "as" : "like"} ${isInline(claims.original) ? "the others" : claims.original}`;
   const kind = settings.claimClass === undefined ? ofDefault : `in the storage class ${settings.claimClass}`;
   // A PVC can be bound to a node or zone that has a pod already (handlers/pool/choose.ts).
-  const forSpread = pool !== undefined && replicas > 1 ? ", and others if spreading needs them" : "";
-  return [
-    `each pod gets its own volume: redis-ha makes ${count} of ${siblingSize(claims, settings) ?? "the same size"} ${kind}${forSpread}`,
-  ];
+  const forSpread = pool !== undefined && replicas > 1 ? ", or more to spread pods over nodes" : "";
+  return [`each pod gets its own volume: redis-ha makes ${count} of ${size ?? "the same size"} ${kind}${forSpread}`];
 }
 
 /** Says what fewer pods cost, and how to keep the pods. */

@@ -53,4 +53,7 @@ function awaitedStep(facts: GroupFacts, down: readonly PodFact[], isRecent: bool
 
 /** What the group waits for; undefined: it is calm, or it needs a repair. */
 export const awaitedIn = ({ step, isSettling }: Unrest): string | undefined =>
-  step ?? (isSettling ? "the group to settle, because its pods have just changed" : undefined);
+  step ??
+  (isSettling
+    ? "the group to settle after a change of its pods. If the problem remains, redis-ha then moves a pod or says what to do"
+    : undefined);

@@ -107,7 +107,7 @@ describe.for(SPECIAL_CASES.map((one) => [one.name, one] as const))("%s", ([, one
       expect.stringContaining("copies the data and takes over, and the group gets 3 pods"),
       ...(one.newClaims > 0 ? [expect.stringMatching(`makes ${one.newClaims}( more)? PVCs of 1Gi`)] : []),
       ...ofOneNode,
-      expect.stringContaining("Follow it with: redis-ha -n shop status cache --watch"),
+      expect.stringContaining("Watch progress: redis-ha -n shop status cache --watch"),
     ]);
   });
 
