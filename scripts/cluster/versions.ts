@@ -32,6 +32,10 @@ export const RUNC = "1.3.4";
 /** The oldest suite of Debian whose crun works with containerd 2. */
 export const CRUN_SUITE = "trixie";
 export const CNI_PLUGINS = "1.7.1";
+/** Built only for the tests that enforce NetworkPolicies. */
+export const KUBE_ROUTER = "2.1.0";
+/** Built only for `npm run suite -- release`. */
+export const BUILDKIT = "0.35.1";
 export const COREDNS = "1.12.4";
 /** Applies only with the official binaries. A build from source uses the etcd version that Kubernetes requires. */
 export const ETCD = "3.7.0";

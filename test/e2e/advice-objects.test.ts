@@ -56,7 +56,7 @@ sideBySide("objects", 4, {
   },
 
   async "a NetworkPolicy that blocks the group"(cache) {
-    const stopEnforcing = await enforcePolicies(cache.k8s, cache.namespace);
+    const stopEnforcing = await enforcePolicies(cache.k8s);
     try {
       await cache.applyObject("networking.k8s.io/v1", "NetworkPolicy", "deny", { podSelector: {}, policyTypes: ["Ingress"] });
       await cache.apply({ spec: { replicas: 2 }, annotations: { ...IN_GROUP, [ANNOTATION.networkPolicy]: "none" } });

@@ -137,7 +137,7 @@ test("without a password, the group's NetworkPolicy lets a pod read the metrics,
       "-c",
       `exec 3<>/dev/tcp/${ip}/${EXPORTER.port}; printf 'GET ${path} HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3`,
     );
-  const stopEnforcing = await enforcePolicies(k8s, space.namespace);
+  const stopEnforcing = await enforcePolicies(k8s);
   try {
     await untilSlowly("the policy to close the port of Redis", async () =>
       expect(await outsider.exec("sh", "-c", `timeout 3 redis-cli -h ${ip} ping || echo closed`)).toBe("closed"),

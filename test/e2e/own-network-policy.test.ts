@@ -5,7 +5,7 @@ import { ANNOTATION, LABEL, REDIS_PORT, SENTINEL_PORT } from "../../model/names.
 import { REASON } from "../../model/reasons.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
-import { enforcePolicies } from "./lib/enforce-policies.ts";
+import { BLOCKED, enforcePolicies } from "./lib/enforce-policies.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { plainCache, STEP_MS, untilRoles } from "./lib/plain-cache.ts";
 import { test } from "./lib/scenario.ts";
@@ -22,12 +22,11 @@ const ONLY_CLIENT = {
   },
 };
 const CACHE = { host: "cache", port: REDIS_PORT };
-const BLOCKED = { kind: "connect-timeout" };
 
 test("under an enforced policy that admits one client, a Redis is adopted, changes its master and is given back", {
   timeout: 600_000,
 }, async ({ k8s, space: { namespace, client, apply }, onTestFinished }) => {
-  onTestFinished(await enforcePolicies(k8s, namespace), STEP_MS);
+  onTestFinished(await enforcePolicies(k8s), STEP_MS);
   const kubectl = (...words: string[]): Promise<unknown> => k8s.kubectl(["-n", namespace, ...words]);
   await apply(plainCache([ONLY_CLIENT]));
   const stranger = await ClientPod.start(k8s, namespace, "stranger");

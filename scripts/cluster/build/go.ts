@@ -6,6 +6,8 @@ export type GoOptions = { log: string; cwd?: string; cgo?: boolean; bin?: string
 
 const BUILD_TIMEOUT_MS = 3_600_000;
 const STRIPPED = "-s -w";
+/** Build flags for a program that hardly computes: it compiles faster without optimization and debug information. */
+export const UNOPTIMIZED: readonly string[] = ["-gcflags=all=-N -l -dwarf=false"];
 /** The value of GOGC (default: 100). A higher value makes builds faster, but they need more memory. */
 const GARBAGE_PERCENT = "400";
 
@@ -45,10 +47,13 @@ export async function goInstall(
   packages: readonly string[],
   version: string,
   bin: string,
-  options: GoOptions & { tags?: string },
+  options: GoOptions & { tags?: string; buildFlags?: readonly string[] },
 ): Promise<void> {
   mkdirSync(bin, { recursive: true });
   const tags = options.tags === undefined ? [] : ["-tags", options.tags];
   const wanted = packages.map((name) => `${name}@v${version}`);
-  await go(["install", "-trimpath", "-ldflags", STRIPPED, ...tags, ...wanted], { ...options, bin });
+  await go(["install", "-trimpath", "-ldflags", STRIPPED, ...tags, ...(options.buildFlags ?? []), ...wanted], {
+    ...options,
+    bin,
+  });
 }

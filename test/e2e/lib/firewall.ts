@@ -31,7 +31,7 @@ export async function unfilter(k8s: K8s, node: string): Promise<void> {
   await nodeExec(node, ["nft", "-f", "-"], { name: clusterOf(k8s), input, timeoutMs: 10_000 });
 }
 
-function clusterOf({ where }: K8s): string {
+export function clusterOf({ where }: K8s): string {
   if (!("cluster" in where)) throw new Error("packets can be filtered only in a cluster of scripts/cluster");
   return where.cluster;
 }
