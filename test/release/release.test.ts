@@ -27,7 +27,7 @@ import {
 } from "../../scripts/release/names.ts";
 import { headersOf, signedParts } from "./foreign.ts";
 import { PASSWORD, type Registry, startRegistry, USER } from "./registry.ts";
-import { isNative, runIn, type Unpacked, unpack } from "./unpack.ts";
+import { filesAndSettings, isNative, runIn, type Unpacked, unpack } from "./unpack.ts";
 
 const IMAGES = ["boot", "server"] as const;
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-release-"));
@@ -162,15 +162,11 @@ test("a build in another folder, with another umask and time zone, makes the sam
 
 test("docker/Dockerfile makes images with the same files and settings", async () => {
   const built = await buildProjectImages();
-  const summary = async ({ root, config: { User, Entrypoint, Cmd, Env } }: Unpacked): Promise<object> => {
-    const { stdout } = await run("find", [root, "-type", "f", "-not", "-name", ".*", "-printf", "%P\\n"]);
-    return { User, Entrypoint, Cmd, Env, files: stdout.split("\n").sort() };
-  };
   for (const architecture of ARCHITECTURES.filter(isNative)) {
     for (const part of IMAGES) {
       const archive = built.find(({ name }) => name === projectImageName(REPOSITORY[part]))?.archive;
-      const wanted = await summary(await unpack(`docker-archive:${archive}`, architecture, folder));
-      expect(await summary(await pull(part, architecture))).toEqual(wanted);
+      const wanted = await filesAndSettings(await unpack(`docker-archive:${archive}`, architecture, folder));
+      expect(await filesAndSettings(await pull(part, architecture))).toEqual(wanted);
     }
   }
 });

@@ -40,3 +40,9 @@ export async function runIn({ root, architecture, config }: Unpacked, command: r
   const emulator = isNative(architecture) ? [] : ["/qemu"];
   return (await run("chroot", [`--userspec=${config.User}`, root, ...emulator, ...command])).stdout;
 }
+
+/** What must be the same in an image, whichever tool has built it. */
+export async function filesAndSettings({ root, config: { User, Entrypoint, Cmd, Env } }: Unpacked): Promise<object> {
+  const { stdout } = await run("find", [root, "-type", "f", "-not", "-name", ".*", "-printf", "%P\\n"]);
+  return { User, Entrypoint, Cmd, Env, files: stdout.split("\n").sort() };
+}
