@@ -43,6 +43,8 @@ async function doctorIsTrue(life: Life): Promise<void> {
   if (!life.isGroup && stdout === "") return expect(stderr).toMatch(/no group/);
   const { findings } = JSON.parse(stdout);
   const checksThatMayWarn = [
+    // It reports how long the last full sync took, which on a busy machine can exceed the default of 30 s.
+    "grace-period",
     ...(isAtRisk(life) ? ["survival"] : []),
     ...(life.replicas === 1 ? ["data", "quorum"] : []),
     // The cache has less room than docs/sizing.md recommends.
