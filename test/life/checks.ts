@@ -53,9 +53,12 @@ async function doctorIsTrue(life: Life): Promise<void> {
   const isTrue = ({ check, message }) =>
     checksThatMayWarn.includes(check) || trueWarnings(life).some((reason) => message.includes(`: ${reason}: `));
   const isFalseAlarm = (finding) => finding.level === "broken" || (finding.level === "warning" && !isTrue(finding));
-  // The step has ended, so waiting cannot help. But doctor calls a PVC unused only when no new pod has come for a while.
-  const mayGetPods = life.isGroup && life.replicas > 0;
-  const waitsInVain = ({ check, mend }) => /^wait/i.test(mend) && !(check === "claims" && mayGetPods);
+  // The step has ended, so waiting cannot help. But PVCs and the spread are judged only when no pod has come for a while.
+  const checksThatMayWait = [
+    ...(life.isGroup && life.replicas > 0 ? ["claims"] : []),
+    ...(life.replicas === GROUP_SIZE ? ["survival"] : []),
+  ];
+  const waitsInVain = ({ check, mend }) => /^wait\b/i.test(mend) && !checksThatMayWait.includes(check);
   const wrong = findings.filter((finding) => isFalseAlarm(finding) || waitsInVain(finding));
   expect(wrong, wrong.map(({ level, check, message, mend }) => `${level} ${check}: ${message}; ${mend}`).join("\n")).toEqual([]);
 }
