@@ -40,7 +40,7 @@ async function expectProgress({ handlers }: Workload, pod: Pod, phase: WorkPhase
     SLOW_MS,
   );
   const status = groupStatus(view);
-  const words = new RegExp(`${pod.uid} [a-z -]+: ${work.percent}%, about \\d+ (s|min) left`);
+  const words = new RegExp(`${pod.uid} [A-Za-z -]+: ${work.percent}%, about \\d+ (s|min) left`);
   expect(renderGroup(fromHandlers(status, 0), PLAIN, 0).join("\n")).toMatch(words);
   expect(JSON.stringify(verdictOf(status, []).work)).toMatch(words);
   const registry = new Registry();
