@@ -52,6 +52,8 @@ export interface WebhookOptions {
   readonly now?: () => number;
   /** for tests: how long a slow upload may delay other requests; default 1 s */
   readonly maxDelayMs?: number;
+  /** for tests: the time limit for the body of a request; default 10 s */
+  readonly bodyMs?: number;
 }
 
 export interface Webhook {
@@ -104,7 +106,7 @@ export function createWebhook(options: WebhookOptions): Webhook {
   gateRequests(app.server, { bodies: true });
   const closing = prepareClosing(app.server);
   app.addHook("onRequest", async ({ raw }, reply) => {
-    if (!isProxied(raw.headers)) return limitTime(raw);
+    if (!isProxied(raw.headers)) return limitTime(raw, options.bodyMs);
     return reply.code(403).header("connection", "close").send({ error: "the webhook answers no request through a proxy" });
   });
   readBodies(app, logger, options.maxDelayMs);
@@ -158,14 +160,14 @@ export function createWebhook(options: WebhookOptions): Webhook {
   };
 }
 
-/** Refuses a request whose body is not complete after BODY_MS. */
-function limitTime(request: IncomingMessage): void {
+/** Refuses a request whose body is not complete after `bodyMs`. */
+function limitTime(request: IncomingMessage, bodyMs: number = BODY_MS): void {
   const { socket } = request;
   const refuse = (): void => {
     if (request.complete) return;
     socket.end("HTTP/1.1 408 Request Timeout\r\nconnection: close\r\n\r\n", () => socket.destroy());
   };
-  const timer = setTimeout(refuse, BODY_MS);
+  const timer = setTimeout(refuse, bodyMs);
   request.once("close", () => clearTimeout(timer));
 }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority, type PemPair } from "../../../certs/authority.ts";
 import { watchCertificates } from "../../../certs/directory.ts";
 import type { CertificateKeeper, ServingPair } from "../../../certs/keeper.ts";
@@ -97,8 +97,12 @@ test("keeps the old pair if the new one is incomplete, does not match, has expir
 });
 
 test("is not ready with an expired certificate", async () => {
-  mount(files(await leaf(1500)));
+  const lifeMs = 3_600_000;
+  mount(files(await leaf(lifeMs)));
   const { keeper } = start();
   await keeper.firstPair;
-  await vi.waitFor(() => expect(keeper.ready()).toBe(false));
+  expect(keeper.ready()).toBe(true);
+  vi.setSystemTime(Date.now() + lifeMs);
+  onTestFinished(() => void vi.useRealTimers());
+  expect(keeper.ready()).toBe(false);
 });

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { connect as connectTcp } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls, type TLSSocket } from "node:tls";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { clientCaOf } from "../../../cli/serve/client-ca.ts";
 import { limitConnections } from "../../../webhook/http/connections.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
@@ -165,22 +165,25 @@ describe("connections", () => {
   });
 
   test("draining lasts while callers connect, but not for ever", async () => {
+    // The webhook reads this clock, so a slow machine does not look like a time without callers.
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const quietMs = 100;
+    const stepMs = quietMs / 2;
+    const own = await startServed();
+    onTestFinished(() => own.close());
     let isOver = false;
-    const connectOnce = async (): Promise<void> => {
-      await client.post("/mutate/pods", review(redisPod()));
-      await sleep(100);
-    };
-    const over = (): boolean => {
+    const drained = own.webhook.drain(quietMs).then(() => {
       isOver = true;
-      return isOver;
-    };
-    const quiet = served.webhook.drain(1500).then(over);
-    for (let time = 0; time < 20; time += 1) await connectOnce();
-    expect(isOver).toBe(false);
-    await quiet;
-    isOver = false;
-    void served.webhook.drain(300).then(over);
-    while (!isOver) await connectOnce();
+    });
+    for (let elapsedMs = 0; elapsedMs < 5 * quietMs; elapsedMs += stepMs) {
+      await own.client.post("/mutate/pods", review(redisPod()));
+      // The webhook looks at the clock once in this time.
+      await sleep(quietMs);
+      expect(isOver, `after ${elapsedMs} ms`).toBe(false);
+      vi.advanceTimersByTime(stepMs);
+    }
+    await drained;
   });
 
   test("while draining, each answer closes its connection", async () => {

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, connect, type TLSSocket } from "node:tls";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { review } from "./review.ts";
 import { type Served, startServed } from "./served.ts";
@@ -19,8 +19,8 @@ const POD = "127.0.0.2";
 let served: Served;
 const sockets: TLSSocket[] = [];
 beforeEach(async () => {
-  // With this long `maxDelayMs`, an unfinished body keeps its reserved memory until the test closes the connection.
-  served = await startServed({ maxDelayMs: 600_000 });
+  // With these long limits, an unfinished body keeps its reserved memory until the test closes the connection.
+  served = await startServed({ maxDelayMs: 600_000, bodyMs: 600_000 });
 });
 afterEach(async () => {
   for (const socket of sockets.splice(0)) socket.destroy();
@@ -124,9 +124,6 @@ test("a pod that calls the webhook itself gets no more turns by naming many name
 });
 
 test("when the memory for waiting reviews runs out, the namespace that holds most of it is refused", async () => {
-  // On a busy machine the flood takes longer than the time limit of a body, so no timer may fire.
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
   const stalled = await stall("blog", LARGE, POD);
   const shop = await send(reviewOf("shop"), LARGE);
   const flood = await times(210, () => stall("hostile", LARGE));

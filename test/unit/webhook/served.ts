@@ -39,7 +39,7 @@ export function servedCertificates(): ReturnType<typeof certificates> {
 
 /** Starts the server. The caller must close it. */
 export async function startServed(
-  more: Pick<WebhookOptions, "clientCa" | "clientNames" | "maxDelayMs" | "now"> = {},
+  more: Pick<WebhookOptions, "clientCa" | "clientNames" | "maxDelayMs" | "bodyMs" | "now"> = {},
 ): Promise<Served> {
   const { authority, pair } = await servedCertificates();
   const registry = new Registry();

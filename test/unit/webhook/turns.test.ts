@@ -110,7 +110,7 @@ describe("turns", () => {
 
 /** Any pod can open idle connections that announce a large body. Such connections must not block other callers. */
 test("a usual review is answered beside many connections of another address that never send their whole body", async () => {
-  const { webhook, authority, client, close } = await startServed({ maxDelayMs: 600_000 });
+  const { webhook, authority, client, close } = await startServed({ maxDelayMs: 600_000, bodyMs: 600_000 });
   const { port } = webhook.app.server.address() as AddressInfo;
   const idle = Array.from({ length: 40 }, () =>
     connectTls({ host: "localhost", port, ca: authority.ca, localAddress: "127.0.0.2", family: 4 } as ConnectionOptions),
@@ -185,7 +185,7 @@ describe("large reviews", () => {
   describe("with a very long limit, so that a turn that is never ended would block the server", () => {
     let unhurried: Served;
     beforeEach(async () => {
-      unhurried = await startServed({ maxDelayMs: 600_000 });
+      unhurried = await startServed({ maxDelayMs: 600_000, bodyMs: 600_000 });
     });
     afterEach(async () => await unhurried.close());
 
