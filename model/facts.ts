@@ -227,6 +227,8 @@ export interface Monitored {
   readonly failoverTimeoutMs: number;
   readonly parallelSyncs: number;
   readonly flags: readonly string[];
+  /** true: the sentinel has begun an election, and has not won it so far */
+  readonly awaitsVotes?: true;
   /** the age of the sentinel's oldest PING that the master has not answered (`last-ping-sent`), if any */
   readonly unansweredMs?: number;
   readonly sentinels: readonly PeerSeen[];

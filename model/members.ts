@@ -189,6 +189,11 @@ export function sentinelElecting(facts: GroupFacts): boolean {
   return monitoring(facts).some(({ master }) => master.flags.includes("failover_in_progress"));
 }
 
+/** Whether a sentinel leads a failover of this group: it has won its election, or needed none. */
+export function sentinelLeadsFailover(facts: GroupFacts): boolean {
+  return monitoring(facts).some(({ master }) => master.flags.includes("failover_in_progress") && master.awaitsVotes !== true);
+}
+
 /**
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to this master may then
  * be lost (docs/design/partitions.md). Always false in a group without sentinels.

@@ -8,7 +8,7 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { LAST_PRIORITY } from "../../model/servers/announcement.ts";
 import { SENTINELS } from "../../model/timing.ts";
-import { flatFields } from "../observe/replies.ts";
+import { failoverStateOf, flatFields, WAIT_START } from "../observe/replies.ts";
 import { type Choice, choiceOf, type ReplicaSeen, replicasSeen } from "../observe/sentinel-choice.ts";
 import { LinkError } from "../redis/calls.ts";
 import { type ActContext, messageOf, NOT_LEADING, sentinelLink } from "./context.ts";
@@ -18,8 +18,8 @@ const POLL_MS = 15;
 const PRIORITY = "replica-priority";
 /** Sentinel's own periods, which cannot be changed before Redis 7. */
 const FIXED = { pingPeriodMs: 1000, infoPeriodMs: 10_000 } as const;
-/** The states of a failover in which the sentinel has not chosen a replica yet (sentinel.c, sentinelFailoverStateStr). */
-const [WAIT_START, SELECT] = ["wait_start", "select_slave"];
+/** The state that follows WAIT_START. In both, the sentinel has not chosen a replica yet (sentinel.c, sentinelFailoverStateStr). */
+const SELECT = "select_slave";
 
 /** One sentinel's view of the group. */
 interface View {
@@ -185,9 +185,7 @@ async function readView(context: ActContext, member: MemberFact): Promise<View |
     member,
     master: { ip: fields.get("ip") ?? "", port: Number(fields.get("port")) },
     configEpoch: Number(fields.get("config-epoch")),
-    failoverState: fields.get("flags")?.includes("failover_in_progress")
-      ? (fields.get("failover-state") ?? "unknown")
-      : undefined,
+    failoverState: failoverStateOf(fields),
     replicas: replicasSeen(replicas),
   };
 }

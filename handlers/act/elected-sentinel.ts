@@ -5,16 +5,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { FAILOVER } from "../../model/timing.ts";
-import { flatFields } from "../observe/replies.ts";
+import { failoverStateOf, flatFields, WAIT_START } from "../observe/replies.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
 /** How many times the sentinels are asked again, at most. */
 const MAX_RETRIES = 2;
-/**
- * The failover state of a sentinel that has started an election, but has not won it yet (sentinel.c,
- * SENTINEL_FAILOVER_STATE_WAIT_START).
- */
-const WAIT_START = "wait_start";
 
 /**
  * Returns whether a sentinel was elected to lead a failover. Retries briefly while a sentinel still counts its votes.
@@ -34,6 +29,5 @@ async function failoverState(context: ActContext, member: MemberFact): Promise<s
   const reply = await sentinelLink(context, member)
     ?.call(["SENTINEL", "MASTER", context.links.masterName])
     .catch(() => undefined);
-  const fields = flatFields(reply);
-  return fields.get("flags")?.includes("failover_in_progress") === true ? (fields.get("failover-state") ?? "unknown") : undefined;
+  return failoverStateOf(flatFields(reply));
 }

@@ -269,13 +269,21 @@ function peers(reply: unknown): PeerSeen[] {
   }));
 }
 
+/** The failover state of a sentinel that has begun an election, but has not won it (sentinel.c, sentinelFailoverStateStr). */
+export const WAIT_START = "wait_start";
+
+/** The state of a sentinel's own failover, from its reply to SENTINEL MASTER; undefined: it runs none. */
+export function failoverStateOf(fields: ReadonlyMap<string, string>): string | undefined {
+  return fields.get("flags")?.includes("failover_in_progress") === true ? (fields.get("failover-state") ?? "unknown") : undefined;
+}
+
 /**
  * The new master's address, while a sentinel leads a failover. Until all replicas follow, SENTINEL MASTER shows the old
  * address with the new epoch (sentinel.c, sentinelRefreshInstanceInfo, sentinelFailoverSwitchToPromotedSlave).
  * GET-MASTER-ADDR-BY-NAME already shows the new address (sentinelGetCurrentMasterAddress).
  */
 function promotedBySentinel(fields: ReadonlyMap<string, string>, current: unknown): Address | undefined {
-  if (fields.get("flags")?.includes("failover_in_progress") !== true || !Array.isArray(current)) return undefined;
+  if (failoverStateOf(fields) === undefined || !Array.isArray(current)) return undefined;
   const [ip, port] = current;
   if (typeof ip !== "string" || typeof port !== "string" || ip === fields.get("ip")) return undefined;
   return { ip: kept(ip), port: number(port) };
@@ -310,6 +318,8 @@ export function sentinelFact(
   // After a promotion, ignore `s_down`, `o_down` and `last-ping-sent`: they still describe the old master.
   const flags = promoted === undefined ? reported : reported.filter((flag) => flag !== "s_down" && flag !== "o_down");
   const unansweredMs = promoted === undefined ? number(fields.get("last-ping-sent")) : 0;
+  // After SENTINEL FAILOVER a sentinel has the same state for a moment, but needs no votes.
+  const awaitsVotes = failoverStateOf(fields) === WAIT_START && !flags.includes("force_failover");
   const address = promoted ?? { ip: kept(fields.get("ip")), port: number(fields.get("port")) };
   const monitored: Monitored | undefined =
     address.ip === ""
@@ -322,6 +332,7 @@ export function sentinelFact(
           failoverTimeoutMs: number(fields.get("failover-timeout")),
           parallelSyncs: number(fields.get("parallel-syncs")),
           flags,
+          ...(awaitsVotes ? { awaitsVotes } : {}),
           ...(unansweredMs > 0 ? { unansweredMs } : {}),
           sentinels: peers(sentinels),
           replicas: peers(replicas),

@@ -324,6 +324,35 @@ a sentinel has a failover in progress:
       says: [WaitingForSentinel]
       state: masterless
 
+a split vote is not waited for:
+  about: nobody wins that election, and it ends only with its timeout
+  rounds:
+    - redis: { a: timeout, b: replica a 1000 down=2s, c: replica a 990 down=2s }
+      sentinels: { a: timeout, b: a 7 s_down awaits-votes, c: a 7 s_down awaits-votes }
+      service: { selects: a, record: a epoch 7 }
+      epochHeard: 8
+      plan: ["promote b c for failover after a: votes 2 epoch 9 others c told b c"]
+      because: [2 sentinels report it as down]
+
+the winner of an election is waited for, although its rival still awaits votes:
+  about: a second promotion could choose another replica
+  rounds:
+    - redis: { a: refused, b: replica a 1000 down=0s, c: replica a 990 down=0s }
+      sentinels: { a: a 7, b: a 7 electing, c: a 7 awaits-votes }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: [WaitingForSentinel]
+
+with promotion=sentinel a split vote is waited for:
+  about: a sentinel refuses SENTINEL FAILOVER during its election
+  rounds:
+    - settings: { promotion: sentinel }
+      redis: { a: timeout, b: replica a 1000 down=2s, c: replica a 990 down=2s }
+      sentinels: { a: timeout, b: a 7 s_down awaits-votes, c: a 7 s_down awaits-votes }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: [WaitingForSentinel]
+
 Sentinel's candidate is announced at once:
   about: the leading sentinel would tell the others a second later, or never if it died
   rounds:

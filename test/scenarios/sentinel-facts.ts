@@ -35,6 +35,8 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
   const knows = words.text("knows")?.split(",");
   const deadEntries = (words.text("dead-peers") ?? "").split(",").filter((ip) => ip !== "");
   const others = group.sentinels.filter((one) => one.name !== pod.name && (knows?.includes(one.name) ?? true));
+  const awaitsVotes = words.has("awaits-votes");
+  const runsFailover = words.has("electing") || awaitsVotes;
   const master: Monitored = {
     address,
     configEpoch: Number(epoch),
@@ -42,7 +44,8 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
     downAfterMs: words.number("down-after", group.settings.downAfterMs),
     failoverTimeoutMs: group.settings.failoverTimeoutMs,
     parallelSyncs: group.settings.parallelSyncs ?? Math.max(1, replicas),
-    flags: ["master", ...(words.has("electing") ? ["failover_in_progress"] : []), ...(words.has("s_down") ? ["s_down"] : [])],
+    flags: ["master", ...(runsFailover ? ["failover_in_progress"] : []), ...(words.has("s_down") ? ["s_down"] : [])],
+    ...(awaitsVotes && { awaitsVotes }),
     unansweredMs: words.time("unanswered") ?? 0,
     sentinels: [
       ...others.map((one) => peer(one, SENTINEL_PORT, group.ids.get(one.name) ?? "")),

@@ -17,6 +17,7 @@ import {
   redisUp,
   sameAddress,
   sentinelElecting,
+  sentinelLeadsFailover,
   sentinelMembers,
   votingSentinels,
 } from "../../../model/members.ts";
@@ -54,7 +55,7 @@ export const failover: Policy = (context): Step => {
   if (!facts.leading) return { actions: [], state: "masterless" };
   if (candidates.length === 0) return waitForLastHistory(facts, found.member); // or `recover` decides
   if (watching.length < majority(facts)) return tooFewVoters(unavailable(found, why), watching.length, majority(facts));
-  if (sentinelElecting(facts))
+  if (mustAwaitElection(context))
     return waitingForFailover(REASON.WaitingForSentinel, "a sentinel runs an election. redis-ha waits for its result");
   if (facts.at < memory.promoteNotBefore) {
     return waitingForFailover(
@@ -106,6 +107,16 @@ export const failover: Policy = (context): Step => {
     stop: true,
   };
 };
+
+/**
+ * An election that nobody wins, as after a split vote, lasts until its timeout. Votes in a higher epoch end it, and
+ * `promote` checks afterwards that no sentinel has won meanwhile. SENTINEL FAILOVER is refused during an election, so
+ * every way that needs that command waits.
+ */
+function mustAwaitElection({ facts, memory }: Context): boolean {
+  const needsOnlyVotes = usesHello(facts) && wayOf(memory.promotionsTried, facts.settings) === "votes";
+  return needsOnlyVotes ? sentinelLeadsFailover(facts) : sentinelElecting(facts);
+}
 
 /** Builds the message that says which master is unavailable, and why. */
 const unavailable = (
