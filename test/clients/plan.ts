@@ -20,12 +20,20 @@ export function clientsIn(list: string): string[] {
   return [...new Set(names)];
 }
 
-/** Libraries, job queues and each benchmark get their own trials. Together they would starve each other of CPU time. */
+/** In these faults a client mostly waits for its own timeouts, and a trial takes a minute or more. */
+const SHARED_FAULTS: readonly string[] = ["partition", "node-off", "node-off-agent"];
+
+/**
+ * Each client gets its own trials, because clients that share the processors measure each other. In SHARED_FAULTS the
+ * libraries run together, and so do the job queues.
+ */
 export function plan(clients: readonly string[], faults: readonly string[], runs: number): Planned[] {
-  const alone = ofKind("benchmark", clients).map((name) => [name]);
-  const batches = [ofKind(undefined, clients), ofKind("queue", clients), ...alone].filter((batch) => batch.length > 0);
+  const alone = (names: readonly string[]): string[][] => names.map((name) => [name]);
+  const byKind = [ofKind(undefined, clients), ofKind("queue", clients), ...alone(ofKind("benchmark", clients))];
+  const batchesOf = (fault: string): string[][] =>
+    SHARED_FAULTS.includes(fault) ? byKind.filter((batch) => batch.length > 0) : alone(clients);
   const numbers = Array.from({ length: runs }, (_, index) => index + 1);
-  return faults.flatMap((fault) => numbers.flatMap((run) => batches.map((batch) => ({ fault, run, clients: batch }))));
+  return faults.flatMap((fault) => numbers.flatMap((run) => batchesOf(fault).map((batch) => ({ fault, run, clients: batch }))));
 }
 
 /** Whether the results have this trial already. */

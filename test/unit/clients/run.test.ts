@@ -15,8 +15,13 @@ function trialOf(fault: string, client: string, withDefaults: Partial<Sample> = 
   return { fault, samples, strays: [], stallMs: 0 };
 }
 
+test.each(["handover", "kill9"])("each client has its own trial of the fault %s", (fault) => {
+  const planned = plan(clientsIn("rq,ioredis,celery,jedis"), [fault], 1);
+  expect(planned.map(({ clients }) => clients)).toEqual([["rq"], ["ioredis"], ["celery"], ["jedis"]]);
+});
+
 test("libraries, job queues and the benchmark never share a trial", () => {
-  const planned = plan(clientsIn("rq,ioredis,redis-benchmark,queues,jedis"), ["kill9"], 1);
+  const planned = plan(clientsIn("rq,ioredis,redis-benchmark,queues,jedis"), ["node-off"], 1);
   expect(planned.map(({ clients }) => clients.join())).toEqual(["ioredis,jedis", "rq,bullmq,celery,sidekiq", "redis-benchmark"]);
   expect(() => clientsIn("nope")).toThrow("no client is called nope");
 });
