@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Decides when an ending master must stop waiting for a successor, so that its final save fits into the grace period
-# (docs/design/hand-over.md, "The final save"). The preStop hook uses these functions after lib.sh and hold.sh.
+# Decides when an ending master must stop waiting for a successor, so that its final save fits into the grace period, and
+# when a replica needs no final save (docs/design/hand-over.md, "The final save"). The preStop hook uses these functions after lib.sh and hold.sh.
 
 # A pod may not ask the API server which pods end, so each hook says it in a setting of its server. This setting has no
 # effect without Redis Cluster, the handlers never copy it, and it ends with the process. The handlers read it too
@@ -149,4 +149,25 @@ prepare_final_save() {
   }
   # A replica that outlived this master would be promoted for nothing.
   sleep 0.5
+}
+
+# Prints `IP PORT` of the master, if this replica is connected to it and has all its data in the append-only file. A
+# rewrite may be the first one after a full sync, and until that ends there is no such file.
+master_of_complete_replica() {
+  own info | tr -d '\r' | awk -F : '
+    { name = $1; sub(/^[^:]*:/, ""); value[name] = $0 }
+    END {
+      has_file = value["aof_enabled"] == 1 && value["aof_rewrite_in_progress"] == 0 && value["aof_rewrite_scheduled"] == 0
+      has_no_error = value["aof_last_write_status"] == "ok" && value["aof_last_bgrewrite_status"] == "ok"
+      if (has_file && has_no_error && value["master_link_status"] == "up") print value["master_host"], value["master_port"]
+    }'
+}
+
+# Redis writes a snapshot at SIGTERM even with `appendonly yes`, and the next pod waits for the volume meanwhile. That pod
+# would not use it, because only a server without an append-only file can continue replication from a snapshot.
+skip_needless_snapshot() {
+  [ -n "$(own_setting save)" ] && [ "$(own_setting shutdown-on-sigterm)" = default ] || return 0
+  master_of_complete_replica | with_fate | grep -q ' stays$' || return 0
+  [ "$(own config set shutdown-on-sigterm nosave)" = OK ] || return 0
+  log "prestop: no final snapshot, because the append-only file is complete and the master stays"
 }

@@ -106,3 +106,57 @@ test("a master with a volume still hands over to a replica that stays", async ()
   expect(log).not.toContain(SAVES);
   expect(await replica.role()).toBe("master");
 });
+
+describe("the final snapshot of a replica", () => {
+  const SKIPS = "no final snapshot";
+
+  async function withAppendOnlyFile(pod: Pod): Promise<void> {
+    await pod.call("config", "set", "appendonly", "yes");
+    await until("the append-only file", async () => {
+      const { aof_rewrite_in_progress: runs, aof_rewrite_scheduled: waits } = await pod.info("persistence");
+      return runs === "0" && waits === "0";
+    });
+  }
+
+  /** Runs the hook and ends the server, as the kubelet does. */
+  async function stop(pod: Pod) {
+    const { log } = await pod.preStop(await onClaim(pod, 30));
+    pod.redis.signal("SIGTERM");
+    await pod.redis.ended;
+    return { saysSkipped: log.includes(SKIPS), saved: (await pod.redis.log()).includes("Saving the final RDB snapshot") };
+  }
+
+  test.for(["redis 7.0", "redis 8.8", "valkey 9.1"])("%s: is skipped, and the append-only file has every write", async (name) => {
+    const [master, replica] = await pair(name);
+    await withAppendOnlyFile(replica);
+    await master.call("set", "last", "word");
+    await until("the last write", async () => (await replica.info("keyspace")).db0?.startsWith("keys=2,") === true);
+    expect(await stop(replica)).toEqual({ saysSkipped: true, saved: false });
+    for (const pod of [master, replica]) pod.sentinel.kill();
+    master.kill();
+    replica.redis.kill();
+    replica.startRedis(["--appendonly", "yes"]);
+    await replica.up();
+    await until("the loaded keys", async () => (await replica.info("keyspace")).db0?.startsWith("keys=2,") === true);
+  });
+
+  test.for<{ title: string; change: (master: Pod, replica: Pod) => Promise<unknown> }>([
+    { title: "without an append-only file", change: (_, replica) => replica.call("config", "set", "appendonly", "no") },
+    { title: "if the master ends too", change: (master) => master.call("config", "set", "cluster-announce-bus-port", "1") },
+    { title: "without a master", change: async (master) => master.kill() },
+    { title: "if the user demands it", change: (_, replica) => replica.call("config", "set", "shutdown-on-sigterm", "save") },
+  ])("is written $title", async ({ change }) => {
+    const [master, replica] = await pair();
+    await withAppendOnlyFile(replica);
+    await change(master, replica);
+    expect(await stop(replica)).toEqual({ saysSkipped: false, saved: true });
+  });
+
+  test("is not skipped during the first rewrite", async () => {
+    const [, replica] = await pair();
+    await replica.call("config", "set", "rdb-key-save-delay", String(120_000_000));
+    await replica.call("config", "set", "appendonly", "yes");
+    expect((await replica.preStop(await onClaim(replica, 30))).log).not.toContain(SKIPS);
+    expect(await replica.config("shutdown-on-sigterm")).toEqual({ "shutdown-on-sigterm": "default" });
+  });
+});
