@@ -199,11 +199,17 @@ describe("no facts lead to a plan that", () => {
     }, claimBesideUnread);
   });
 
-  test("recovers or bootstraps while a server is loading its data", () => {
+  test("recovers or bootstraps while a server is loading its data, except with the last master's append-only file", () => {
     always((plan, given) => {
-      const chooses = plan.actions.some(
-        (action) => action.kind === "claim" || (action.kind === "promote" && ["recovery", "bootstrap"].includes(action.cause)),
-      );
+      const { uid, volume } = given.masterService?.record ?? {};
+      const hasLastMastersFile = (one: MemberFact): boolean => {
+        const isLastMaster = one.pod.uid === uid || (volume !== undefined && one.pod.volume === volume);
+        return isLastMaster && up(one)?.loading === false && up(one)?.report?.appendonly === true;
+      };
+      const chooses = plan.actions.some((action) => {
+        if (action.kind !== "promote") return action.kind === "claim";
+        return action.cause === "bootstrap" || (action.cause === "recovery" && !action.candidates.every(hasLastMastersFile));
+      });
       if (chooses) expect(given.members.filter((one) => !one.pod.orphan && up(one)?.loading)).toEqual([]);
     });
   });

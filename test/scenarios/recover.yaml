@@ -389,6 +389,32 @@ the last master is loading its data:
       says: [WaitingForPods]
       because: [loading its data]
 
+the last master has loaded its append-only file, and does not wait for the other loads:
+  about: no other file could win, so a slow disk of a replica must not keep the group down
+  rounds:
+    - redis:
+        d: replica none 1 keys=40 replid=history-4 aof=-60s loading
+        e: replica none 1 keys=50 replid=history-5 aof=-30s loading
+        f: replica none 1 keys=90 replid=history-6 aof=-30s
+      pods: { d: volume=data-0, e: volume=data-1, f: volume=data-2 }
+      sentinels: { d: idle, e: idle, f: idle }
+      service: { selects: a, record: a epoch 7 volume=data-0 }
+      plan: []
+      because: [loading its data]
+    - at: 3s
+      redis: { d: replica none 1 keys=80 replid=history-4 aof=-60s }
+      plan: ["promote d for recovery after none: votes 0 epoch 8 others e f told d e f"]
+
+the last master has loaded a snapshot, and waits for the other loads:
+  about: a replica may have saved a later state of the same history
+  rounds:
+    - redis: { d: replica none 4000 rdb=-60s, e: replica none 1 keys=10 replid=history-5 rdb=-30s loading }
+      pods: { d: volume=data-0, e: volume=data-1 }
+      sentinels: { d: idle, e: idle }
+      service: { selects: a, record: a epoch 7 volume=data-0 }
+      plan: []
+      because: [loading its data]
+
 with a minority of the sentinels the group waits:
   about: the small side of a partition must not choose a master
   rounds:

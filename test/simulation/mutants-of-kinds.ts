@@ -139,8 +139,8 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     changes: [
       change(
         "handlers/policies/recovery/recover.ts",
-        "if (loading.length > 0)",
-        "if (loading.some(({ redis }) => Date.now() - redis.report.bootedAt < 3000))",
+        "if (loading.length === 0 ||",
+        "if (loading.every(({ redis }) => Date.now() - redis.report.bootedAt >= 3000) ||",
       ),
     ],
   },

@@ -175,6 +175,12 @@ function lacksWritesAsMaster(one: RedisMember, record: MasterRecord): boolean {
 export const hasLastMastersFiles = (one: RedisMember, record: MasterRecord): boolean =>
   isLastMaster(one, record) && !predatesPromotion(one, record) && !lacksWritesAsMaster(one, record) && !isRepaired(one);
 
+/** Whether the last master has loaded keys from its append-only file. No other server's files can rank before those. */
+export function winsByAppendOnlyFile(one: RedisMember, record: MasterRecord): boolean {
+  const { keys, loading, report } = one.redis;
+  return keys > 0 && !loading && report?.appendonly === true && hasLastMastersFiles(one, record) && !comparable(one, record);
+}
+
 /** The offset of a server in the last master's replication history; 0 if the server has another history. */
 const offsetInHistory = (one: RedisMember, record: MasterRecord | undefined): number =>
   ofHistory(one, record) ? one.redis.offset : 0;

@@ -49,6 +49,7 @@ import {
   mayHoldKeys,
   unlessReplaced,
   whyChosen,
+  winsByAppendOnlyFile,
 } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
@@ -178,17 +179,14 @@ function waitForRestart({ facts, memory, up, record }: TotalOutage): Step | unde
     (one) => isRestartingToLoad(one) && waitedMs(one) < facts.settings.recoveryWaitMs,
   );
   if (restarting.length === 0) return undefined;
-  const winsAnyway = (one: RedisMember): boolean =>
-    one.redis.keys > 0 && one.redis.report?.appendonly === true && hasLastMastersFiles(one, unlessReplaced(facts, record));
-  if (up.some(winsAnyway)) return undefined;
+  if (up.some((one) => winsByAppendOnlyFile(one, unlessReplaced(facts, record)))) return undefined;
   return waiting(REASON.WaitingForPods, `${listed(restarting.map(nameOf))} restarts to load its data`);
 }
 
-function waitForLoad({ up }: TotalOutage): Step | undefined {
+function waitForLoad({ facts, up, record }: TotalOutage): Step | undefined {
   const loading = up.filter(({ redis }) => redis.loading);
-  if (loading.length > 0)
-    return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
-  return undefined;
+  if (loading.length === 0 || up.some((one) => winsByAppendOnlyFile(one, unlessReplaced(facts, record)))) return undefined;
+  return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
 }
 
 function waitForAnswer({ facts }: TotalOutage): Step | undefined {
