@@ -1,4 +1,4 @@
-/** Measures several clients during one fault. */
+/** Measures one or more clients during one fault. */
 import { messageOf, say } from "../../scripts/driver/wait.ts";
 import type { Environment } from "./environment.ts";
 import { type Measured, measure } from "./measure.ts";

@@ -1,6 +1,8 @@
 /** Faults of the network and of whole nodes. */
+import { SENTINEL_PORT } from "../../../model/names.ts";
 import { delay, heal, partition, poweroff, poweron } from "../../../scripts/cluster/cluster.ts";
 import { filter, unfilter } from "../../../test/e2e/lib/firewall.ts";
+import { voteForRival } from "../../../test/servers/split-vote.ts";
 import type { Faults, MatrixFault, Scene } from "../fault.ts";
 import { others, seconds, untilAnotherMaster } from "./steps.ts";
 
@@ -30,6 +32,13 @@ async function filtered({ stack, node }: Scene, rules: readonly string[], time: 
   }
 }
 
+const otherAddresses = async (scene: Scene): Promise<string[]> => (await others(scene)).map(({ status }) => status?.podIP ?? "");
+
+function rulesToIsolate({ ip }: Scene, from: readonly string[]): string[] {
+  const set = `{ ${from.join(", ")} }`;
+  return [`ip saddr ${ip} ip daddr ${set} drop`, `ip saddr ${set} ip daddr ${ip} drop`];
+}
+
 export const NETWORK: Faults = {
   poweroff: {
     what: "the master's node loses its power, and boots again",
@@ -51,10 +60,20 @@ export const NETWORK: Faults = {
   "majority-isolated": {
     what: "only the other pods cannot reach the master, for 20 s",
     allowed: "isolated",
+    act: async (scene) => await filtered(scene, rulesToIsolate(scene, await otherAddresses(scene)), 20),
+  },
+  "split-vote": {
+    what: "only the other pods cannot reach the master, for 15 s, and the vote is split",
+    allowed: "isolated",
     act: async (scene) => {
-      const addresses = (await others(scene)).map(({ status }) => status?.podIP ?? "");
-      const set = `{ ${addresses.join(", ")} }`;
-      await filtered(scene, [`ip saddr ${scene.ip} ip daddr ${set} drop`, `ip saddr ${set} ip daddr ${scene.ip} drop`], 20);
+      const addresses = await otherAddresses(scene);
+      const voter = await scene.stack.group.at(addresses[0] ?? "", SENTINEL_PORT);
+      const resumeHellos = await voteForRival((...words) => scene.client.command(voter, ...words), scene.ip);
+      try {
+        await filtered(scene, rulesToIsolate(scene, addresses), 15);
+      } finally {
+        await resumeHellos();
+      }
     },
   },
   "loss-out": {
