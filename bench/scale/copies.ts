@@ -48,12 +48,6 @@ export async function copyGroup(api: Api, plan: GroupPlan, [from = "", ...names]
   return plans;
 }
 
-/**
- * Drops matchLabelKeys, so that the API server accepts the copied pod. The API server has already merged these keys
- * into the original's labelSelector, and rejects a new pod with the same key in both fields.
- */
-const withoutLabelKeys = (key: string, value: unknown): unknown => (key === "matchLabelKeys" ? undefined : value);
-
 async function objectsOf(api: Api, group: string): Promise<Original[]> {
   const found: Original[] = [];
   for (const kind of KINDS)
@@ -65,7 +59,7 @@ async function objectsOf(api: Api, group: string): Promise<Original[]> {
       found.push({
         kind,
         uid,
-        text: JSON.stringify({ ...object, spec, metadata: { name, labels, annotations, ownerReferences } }, withoutLabelKeys),
+        text: JSON.stringify({ ...object, spec, metadata: { name, labels, annotations, ownerReferences } }),
       });
     }
   return found;

@@ -68,7 +68,7 @@ export function injectPod(value: unknown, context: InjectContext): InjectResult 
 
   const redis = settings.role !== "sentinel";
   const sidecar = redis && settings.sentinel === "sidecar";
-  const fresh = isFresh(pod, context.now());
+  const fresh = isFresh(pod, target.object, settings.cluster, context);
   const original = fresh ? originalClaimOf(pod) : undefined;
   const operations = inject({ pod, annotations, labels, settings, context, target, redis, sidecar, fresh, original }, warnings);
   return { operations, warnings, errors, auditAnnotations };

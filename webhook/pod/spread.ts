@@ -59,14 +59,14 @@ export function injectSpread(view: PodView, patch: Patch, warnings: string[]): v
  * Selects the group's Redis pods or its sentinels. In a Deployment, the template hash must match too, so that old pods
  * do not affect a roll-out. The hash is not used for the roles master and replica, whose pods belong to different
  * Deployments. A StatefulSet needs no hash: its roll-out adds no extra pods.
+ * `matchLabelKeys` would do the same, but the API server merges it into the selector, and then refuses a copy of the pod.
  */
 function selectorOf({ settings, redis, labels }: PodView): JsonObject {
   const matchLabels = { [LABEL.cluster]: settings.cluster, [redis ? LABEL.redis : LABEL.sentinel]: "true" };
   const isOneWorkload = settings.role === "auto" || settings.role === "sentinel";
-  return {
-    labelSelector: { matchLabels },
-    ...(isOneWorkload && labels[TEMPLATE_HASH] !== undefined ? { matchLabelKeys: [TEMPLATE_HASH] } : {}),
-  };
+  const hash = labels[TEMPLATE_HASH];
+  const ofTemplate = isOneWorkload && hash !== undefined ? { [TEMPLATE_HASH]: hash } : {};
+  return { labelSelector: { matchLabels: { ...matchLabels, ...ofTemplate } } };
 }
 
 function hostConstraint(selector: JsonObject, spread: "prefer" | "require"): JsonObject {

@@ -1,5 +1,5 @@
 /** The inputs that all steps of an injection share: the pod, its settings and the context of the request. */
-import { INJECTED, LABEL, MARK } from "../../model/names.ts";
+import { ENV, INJECTED, LABEL, MARK, masterName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { Pool } from "../../model/volumes/pool.ts";
 import type { InjectConfig } from "../config.ts";
@@ -56,12 +56,16 @@ const SAME_REQUEST_MS = 60_000;
 /**
  * Whether the webhook sees this pod for the first time. The status annotation alone proves nothing, because people copy
  * running pods into templates. A copy that kept its instance label would make the master Service select two pods.
+ * @param server the user's container that runs Redis or Sentinel
  */
-export function isFresh(pod: JsonObject, now: number): boolean {
+export function isFresh(pod: JsonObject, server: JsonObject, cluster: string, context: InjectContext): boolean {
+  // However young the original is, a copy in another namespace or group must not keep the name of the original's group.
+  const injectedFor = field(named(field(server, "env"), ENV.masterName)?.object, "value");
+  if (injectedFor !== undefined && injectedFor !== masterName(context.namespace, cluster)) return true;
   const labels = stringMap(at(pod, "metadata", "labels"));
   if (!/^[a-z0-9]{10}$/.test(labels[LABEL.instance] ?? "")) return true;
   const injectedAt = statusTime(stringMap(at(pod, "metadata", "annotations"))[MARK.status]);
-  if (injectedAt === undefined || Math.abs(now - injectedAt) > SAME_REQUEST_MS) return true;
+  if (injectedAt === undefined || Math.abs(context.now() - injectedAt) > SAME_REQUEST_MS) return true;
   return named(at(pod, "spec", "initContainers"), INJECTED.bootContainer) === undefined;
 }
 

@@ -114,6 +114,17 @@ describe("identity", () => {
     }
   });
 
+  test("a copy in another namespace joins the group there, even if the original has only just been injected", () => {
+    const young = injected(redisPod());
+    (young.metadata as { annotations: Record<string, string> }).annotations[MARK.sentinelSlot] = "1";
+    const copy = injected(young, { ...contextAt(NOW + 1000, () => 0.5), namespace: "staging" });
+    expect(JSON.stringify(young)).toContain('"shop.cache"');
+    expect(JSON.stringify(copy)).not.toContain('"shop.cache"');
+    expect(JSON.stringify(copy)).toContain('"staging.cache"');
+    expect(labelsOf(copy)[LABEL.instance]).toBe("ssssssssss");
+    expect(annotationsOf(copy)[MARK.sentinelSlot]).toBeUndefined();
+  });
+
   test("a copy whose annotation `users` was removed starts without separate users", () => {
     const old = injected(redisPod({ cluster: "cache", users: "separate" }), contextAt(NOW - 3_600_000));
     const passwordOf = (pod: JsonObject) =>

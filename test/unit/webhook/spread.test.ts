@@ -23,16 +23,13 @@ const soft = {
 
 test("by default the pods of one template are spread, over nodes by a soft constraint and over zones by an anti-affinity", () => {
   const made = injected(pod({}, {}, OF_DEPLOYMENT));
-  expect(constraints(made)).toEqual([{ ...soft, matchLabelKeys: ["pod-template-hash"] }]);
+  const labelSelector = { matchLabels: { ...servers.matchLabels, ...OF_DEPLOYMENT } };
+  expect(constraints(made)).toEqual([{ ...soft, labelSelector }]);
   expect(zones(made)).toEqual({
     preferredDuringSchedulingIgnoredDuringExecution: [
       {
         weight: 100,
-        podAffinityTerm: {
-          topologyKey: "topology.kubernetes.io/zone",
-          labelSelector: servers,
-          matchLabelKeys: ["pod-template-hash"],
-        },
+        podAffinityTerm: { topologyKey: "topology.kubernetes.io/zone", labelSelector },
       },
     ],
   });
@@ -67,8 +64,7 @@ test("separate sentinel pods are spread among themselves", () => {
   expect(constraints(made)).toEqual([
     {
       ...soft,
-      labelSelector: { matchLabels: { "redis-ha.io/cluster": "cache", "redis-ha.io/has-sentinel": "true" } },
-      matchLabelKeys: ["pod-template-hash"],
+      labelSelector: { matchLabels: { "redis-ha.io/cluster": "cache", "redis-ha.io/has-sentinel": "true", ...OF_DEPLOYMENT } },
     },
   ]);
 });
