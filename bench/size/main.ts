@@ -17,7 +17,7 @@ import { readOptions } from "../../scripts/options.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { PODS } from "../scale/real/workloads.ts";
 import { KINDS, type KindName } from "../throughput/setups.ts";
-import { samplesOf } from "./run.ts";
+import { samplesOf, stepsToRun } from "./run.ts";
 import { SetUp } from "./setup.ts";
 import { STEPS } from "./steps.ts";
 import { type Results, resultsText, type Sample } from "./table.ts";
@@ -30,6 +30,7 @@ const values = readOptions("bench:size", "Measures how a plain Redis, bare repli
   megabytes: { type: "string", default: "200,2000", help: "the sizes of the dataset, separated by commas" },
   "set-ups": { type: "string", default: Object.keys(KINDS).join(","), help: "the compared set-ups" },
   only: { type: "string", default: STANDARD_STEPS.join(","), help: "the steps; there are also `stop` and `way-back`" },
+  runs: { type: "string", default: "1", help: "how often each step after the adoption runs; the table has the medians" },
   image: { type: "string", default: "redis:7", help: "the server image" },
   "server-args": { type: "string", help: 'more arguments for all servers, such as --server-args="--rdbcompression no"' },
   json: { type: "string", help: "write the results to this file" },
@@ -40,7 +41,9 @@ const values = readOptions("bench:size", "Measures how a plain Redis, bare repli
 });
 
 const kinds = chosen("--set-ups", values["set-ups"], KINDS) as KindName[];
-const steps = chosen("--only", values.only, STEPS);
+const runs = Number(values.runs);
+if (!Number.isInteger(runs) || runs < 1) throw new Error("--runs needs a whole number above 0");
+const steps = stepsToRun(chosen("--only", values.only, STEPS), runs);
 const sizes = values.megabytes.split(",").map(Number);
 if (!sizes.every((size) => Number.isInteger(size) && size > 0)) throw new Error("--megabytes needs whole numbers above 0");
 const image = fullName(values.image);

@@ -10,11 +10,17 @@ import { workSince } from "./work.ts";
 const WRITERS = { writers: 2, pauseMs: 10 };
 const RECENT_WRITE_MS = 200;
 
+/** The names of the steps in the order in which they run. The adoption comes once, because the other steps need its three pods. */
+export function stepsToRun(only: readonly string[], runs: number): string[] {
+  const repeated = Object.keys(STEPS).filter((name) => name !== "adoption" && only.includes(name));
+  return ["adoption", ...repeated.flatMap((name) => Array<string>(STEPS[name]?.last === true ? 1 : runs).fill(name))];
+}
+
 export async function* samplesOf(
   setUp: SetUp,
   cluster: string,
   megabytes: number,
-  only: readonly string[],
+  names: readonly string[],
 ): AsyncGenerator<Sample> {
   const { kind, client, where } = setUp;
   const keys = keysIn(megabytes);
@@ -24,10 +30,9 @@ export async function* samplesOf(
   let whole = await setUp.untilWhole(1);
   await client.startWriters(where, WRITERS);
   let lostBefore = 0;
-  for (const [step, { kinds, run }] of Object.entries(STEPS)) {
-    // The other steps need the three pods of the adoption.
-    const isWanted = step === "adoption" || only.includes(step);
-    if (!isWanted || kinds?.includes(kind) === false) continue;
+  for (const step of names) {
+    const { kinds, run } = STEPS[step] ?? {};
+    if (run === undefined || kinds?.includes(kind) === false) continue;
     await setUp.until("calm writes", async () => await client.calm());
     await client.window(true);
     setUp.longestForkMs = 0;

@@ -13,6 +13,8 @@ export interface Step {
   readonly sudden?: boolean;
   /** The step runs only if `--only` names it. */
   readonly extra?: boolean;
+  /** No step can follow this one, so `--runs` does not repeat it. */
+  readonly last?: boolean;
   run(setUp: SetUp, before: Whole, cluster: string): Promise<Whole>;
 }
 
@@ -82,6 +84,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     what: "the way back to a plain Redis",
     kinds: ["redis-ha"],
     extra: true,
+    last: true,
     async run(setUp, { members }) {
       await setUp.kubectl("scale", setUp.workload, "--replicas=1");
       await setUp.untilWhole(1);

@@ -1,5 +1,6 @@
 /** The results of `bench:size` as two tables for each size. */
 import { circumstances, splitTable } from "../../scripts/markdown.ts";
+import { quantile } from "../quantile.ts";
 import type { KindName } from "../throughput/setups.ts";
 import { STEPS } from "./steps.ts";
 import type { Work } from "./work.ts";
@@ -19,28 +20,49 @@ export interface Sample extends Work {
   readonly missingKeys: number;
 }
 
+type Figure = Exclude<keyof Sample, "kind" | "step">;
+
 export interface Results {
   readonly about: Readonly<Record<string, string | number>>;
   readonly samples: readonly Sample[];
 }
 
-const HEAD = ["step", "set-up", "whole after", "longest gap", "lost", "forks", "copies", "loads", "own load", "before start"];
-const TIMES = ["step", "set-up", "whole after", "longest gap", "lost"];
-const WORK = ["step", "set-up", "forks", "copies", "loads", "own load", "before start"];
+const HEAD = [
+  "step",
+  "set-up",
+  "healthy after",
+  "longest gap",
+  "lost",
+  "forks",
+  "full syncs",
+  "loads",
+  "own load",
+  "before start",
+];
+const TIMES = ["step", "set-up", "healthy after", "longest gap", "lost"];
+const WORK = ["step", "set-up", "forks", "full syncs", "loads", "own load", "before start"];
 
 const seconds = (ms: number): string => (ms === 0 ? "" : `${(ms / 1000).toFixed(1)} s`);
 
-function rowOf(sample: Sample, what: string): string[] {
-  const counts = [sample.lostWrites + sample.missingKeys, sample.masterForks, sample.fullCopies, sample.loads];
-  const times = [sample.wholeMs, sample.gapMs].map(seconds);
-  return [what, sample.kind, ...times, ...counts.map(String), seconds(sample.ownLoadMs), seconds(sample.beforeServerMs)];
+/** One row for all runs of a step with one set-up: the sum of the losses, and the median of each other figure. */
+function rowOf(what: string, kind: KindName, runs: readonly Sample[]): string[] {
+  const median = (figure: Figure): number =>
+    quantile(
+      runs.map((run) => run[figure]),
+      0.5,
+    );
+  const lost = runs.reduce((sum, { lostWrites, missingKeys }) => sum + lostWrites + missingKeys, 0);
+  const counts = [lost, median("masterForks"), median("fullCopies"), median("loads")];
+  const times = [median("wholeMs"), median("gapMs")].map(seconds);
+  return [what, kind, ...times, ...counts.map(String), seconds(median("ownLoadMs")), seconds(median("beforeServerMs"))];
 }
 
 export function resultsText({ about, samples }: Results): string {
   const tables = [...Map.groupBy(samples, ({ megabytes }) => megabytes)].map(([megabytes, ofSize]) => {
-    const rows = Object.entries(STEPS).flatMap(([name, { what }]) =>
-      ofSize.filter(({ step }) => step === name).map((sample, at) => rowOf(sample, at === 0 ? what : "")),
-    );
+    const rows = Object.entries(STEPS).flatMap(([name, { what }]) => {
+      const ofStep = ofSize.filter(({ step }) => step === name);
+      return [...Map.groupBy(ofStep, ({ kind }) => kind)].map(([kind, runs], at) => rowOf(at === 0 ? what : "", kind, runs));
+    });
     const size = `${megabytes.toLocaleString("en-US")} MB`;
     return splitTable(HEAD, rows, { [`Times with ${size}`]: TIMES, [`Work with ${size}`]: WORK });
   });

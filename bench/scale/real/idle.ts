@@ -39,7 +39,7 @@ async function cpuOf(pods: readonly Pod[], seconds: number): Promise<Record<stri
  * Measures the CPU use of three groups in parallel: an idle group, a group that waits for a master, and a group without
  * redis-ha ("plain").
  */
-export async function measurePods(results: Results, k8s: K8s, seconds: number): Promise<void> {
+export async function measurePods(results: Results, k8s: K8s, seconds: number, runs: number): Promise<void> {
   const groups = { idle: createGroup, waiting: createWaitingGroup, plain: createPlainGroup };
   const running = async (app: string): Promise<Pod[] | undefined> => {
     const query = { labelSelector: `app=${app}`, fieldSelector: "status.phase=Running" };
@@ -48,14 +48,18 @@ export async function measurePods(results: Results, k8s: K8s, seconds: number): 
   };
   await k8s.kubectl(["create", "namespace", NAMESPACE]);
   await k8s.kubectl(["-n", NAMESPACE, "wait", "--for=create", "serviceaccount/default"]);
-  await Promise.all(
+  const created = await Promise.all(
     Object.entries(groups).map(async ([app, create]) => {
       await create(k8s, NAMESPACE, app);
       const pods = await waitFor({ what: `the ${app} pods`, timeoutMs: 90_000, everyMs: 1000 }, () => running(app));
-      await sleep(SETTLE_MS);
-      results.add(`${app} pod, % of a core`, await cpuOf(pods, seconds));
+      return { app, pods };
     }),
   );
+  await sleep(SETTLE_MS);
+  for (let run = 1; run <= runs; run += 1) {
+    const unit = runs === 1 ? "% of a core" : `run ${run}, % of a core`;
+    await Promise.all(created.map(async ({ app, pods }) => results.add(`${app} pod, ${unit}`, await cpuOf(pods, seconds))));
+  }
   const info = ["redis-cli", "-p", String(SENTINEL_PORT), "info", "sentinel"];
   const { stdout } = await k8s.kubectl(["-n", NAMESPACE, "exec", "plain-0", "--", ...info]);
   if (!stdout.includes(`slaves=${PODS - 1},sentinels=${PODS}`)) throw new Error(`the plain group is incomplete: ${stdout}`);

@@ -14,6 +14,7 @@ const values = readOptions("bench:scale:real", "Measures many real groups on a r
   parts: { type: "string", default: "pods,creation,idle", help: "the measurements, separated by commas; also: bystanders" },
   foreign: { type: "string", default: "2000", help: "for bystanders: the number of foreign pods, and of foreign Services" },
   seconds: { type: "string", default: "30", help: "the length of each measurement" },
+  runs: { type: "string", default: "1", help: "for pods: how often the same pods are measured" },
   "wait-seconds": { type: "string", default: "600", help: "how long the groups may take to start" },
   json: { type: "string", help: "write the results to this file" },
 });
@@ -25,7 +26,8 @@ try {
   await up({ name: CLUSTER, images: [IMAGE], auditLog: parts.has("bystanders") });
   const k8s = connectK8s({ cluster: CLUSTER });
   await step("install redis-ha from this checkout", () => installFromSources(k8s, CLUSTER));
-  if (parts.has("pods")) await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds)));
+  if (parts.has("pods"))
+    await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds), Number(values.runs)));
   if (parts.has("creation"))
     await step("create the groups", () => measureCreation(results, k8s, Number(values.groups), Number(values["wait-seconds"])));
   if (parts.has("idle")) await step("the CPU of the handlers", () => measureHandlers(results, k8s, Number(values.seconds)));
