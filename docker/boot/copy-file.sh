@@ -13,7 +13,7 @@ remove_interrupted_copy() {
   [ -e "$link" ] || return 0
   # shellcheck disable=SC3013 # dash and busybox have -ef
   if [ "$link" -ef "$rdb" ] && saves_nothing; then
-    rm -f "$rdb" && log "removed $rdb, which an interrupted copy had left: this server never saves"
+    rm -f "$rdb" && log "removed $rdb, which an interrupted full sync had left: this server never saves"
   fi
   rm -f "$link"
 }
@@ -29,7 +29,7 @@ choose_copy_handling() {
     drops_copies=yes
   else
     # Somebody has saved by hand, or has put the file there. A copy overwrites it, so the copy must stay in its place.
-    log "this server never saves, but $dir has a data file. It is loaded at each start, and each full copy replaces it. To keep no data on disk, delete the file and restart the pod"
+    log "this server never saves, but $dir has a data file. It is loaded at each start, and each full sync replaces it. To keep no data on disk, delete the file and restart the pod"
   fi
 }
 

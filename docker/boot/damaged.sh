@@ -73,7 +73,7 @@ give_way_to_master() {
   aside=$dir/$fault-$(now)
   move_aside "$rdb" "$dir/$aof" "$aof_dir"
   [ "$fault" = damaged ] || fault="from a newer server version"
-  log "error: the data files are $fault, and were moved to $aside. This server copies the data of the master. Delete that folder afterwards"
+  log "error: the data files are $fault, and were moved to $aside. This server gets the master's data by a full sync. Delete that folder afterwards"
 }
 
 # Deals with data files that the server cannot load. A check takes as long as a load, so it happens only if the previous

@@ -249,7 +249,7 @@ remove_temporary_files() {
     set -- "$@" "$name"
   done
   [ $# -gt 0 ] || return 0
-  "$HA_BIN/guard" remove-abandoned "$@" | while IFS= read -r name; do log "removed $name, which an interrupted save or copy had left"; done
+  "$HA_BIN/guard" remove-abandoned "$@" | while IFS= read -r name; do log "removed $name, which an interrupted save or full sync had left"; done
 }
 
 # lock_data_folder: waits until no other server uses the folder, such as that of a force-deleted pod. The server
@@ -284,7 +284,7 @@ check_data_folder() {
     return 0
   fi
   setting repl-diskless-load disabled
-  [ "$value" != disabled ] || die "refused: user $(id -u) cannot write to the data folder $dir, so this server could not copy the data of a master. Mount a volume there, and set fsGroup in the pod's securityContext to a group of that user"
+  [ "$value" != disabled ] || die "refused: user $(id -u) cannot write to the data folder $dir, so this server could not receive a full sync. Mount a volume there, and set fsGroup in the pod's securityContext to a group of that user"
   log "error: user $(id -u) cannot write to the data folder $dir: nothing will be saved"
 }
 

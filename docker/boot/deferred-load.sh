@@ -155,7 +155,7 @@ watch_deferred_load() {
       skipped) restart_to_load "this server was made a master before it had any data" ;;
       awaited)
         forbid_final_save
-        if is_master_lost; then restart_to_load "the master was lost before its copy was complete"; fi
+        if is_master_lost; then restart_to_load "the master was lost before the full sync was complete"; fi
         ;;
       esac
     fi

@@ -32,7 +32,7 @@ keep_writes_after_copy() {
   rewrite_files
   # shellcheck disable=SC3013 # dash and busybox have -ef
   if [ "$snapshot_link" -ef "$rdb" ] && [ -e "$proven_writes" ]; then
-    log "the server ended before its first rewrite after a full copy: the append-only file is now the snapshot $rdb and the later writes"
+    log "the server ended before its first rewrite after a full sync: the append-only file is now the snapshot $rdb and the later writes"
     find_newest_data
     snapshot_to_aof "$proven_writes"
   fi

@@ -153,7 +153,7 @@ cut_aof() {
 
 # Waits until a person asks for the repair, or the group has a master.
 await_repair() {
-  log "$damage. Waiting for a master to copy from, or for this pod's annotation redis-ha.io/repair=$request. 'redis-ha status' names the pod with the best data"
+  log "$damage. Waiting for a master to sync from, or for this pod's annotation redis-ha.io/repair=$request. 'redis-ha status' names the pod with the best data"
   # A TCP probe may end the wait. The pod's status must then still show the damage.
   trap ': >"$folder/damage-reported"; die "$damage"' TERM
   : >"$folder/awaits-repair"

@@ -147,7 +147,7 @@ priority=${REDIS_HA_PRIORITY:-$value}
 
 if should_defer_load && hide_files; then
   defers_load=yes report="$report deferred=yes"
-  log "not loading the data files, because a full copy will replace their data. They stay until that copy is complete"
+  log "not loading the data files, because a full sync will replace their data. They stay until that sync is complete"
 else
   defers_load=no
   restore_deferred_files
@@ -160,7 +160,7 @@ fi
 log "$start_line"
 
 if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ] && placeholder_answers; then
-  die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would copy its data. Use another port for that server"
+  die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would sync from it. Use another port for that server"
 fi
 
 # Turn the user's own `replicaof` into a comment, so that the file shows only the line that is in force.

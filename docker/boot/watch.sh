@@ -382,7 +382,7 @@ as_disconnected_replica() {
 # as_syncing_replica HOST PORT: the server is in a full sync with its master at HOST PORT.
 as_syncing_replica() {
   settled=no target_offset='' observation=''
-  say "copying the data of $1:$2, the master of $HA_NAME"
+  say "in a full sync with $1:$2, the master of $HA_NAME"
 }
 
 # as_connected_replica HOST PORT: the server receives the writes of its master at HOST PORT.

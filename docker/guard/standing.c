@@ -129,7 +129,7 @@ static void step_down(const char *own_ip) {
 }
 
 static void begin_copy(void) {
-  fputs("redis-ha: the guard keeps this server out of elections until it has copied its master's data\n", stderr);
+  fputs("redis-ha: the guard keeps this server out of elections until its full sync is complete\n", stderr);
   out.is_copying = out.must_wake_handlers = true;
   out.former_epoch = NO_EPOCH;
   note_change();

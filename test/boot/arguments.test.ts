@@ -157,7 +157,7 @@ describe("what is refused or passed through", () => {
     await until("the other server", async () => (await other.redis.log()).includes("Ready to accept"));
     const running = pod.startRedis([], { env: { REDIS_HA_PLACEHOLDER_HOST: other.ip } });
     expect(await running.ended).toBe(1);
-    expect(await running.log()).toContain("a waiting replica would copy its data");
+    expect(await running.log()).toContain("a waiting replica would sync from it");
   });
 
   test("a start script that bypasses the wrappers is stopped, with the reason in the log", async () => {

@@ -55,7 +55,7 @@ export async function reportedDamage(pod: Pod, args: readonly string[] = AOF): P
 
 export async function startWaits(pod: Pod): Promise<void> {
   pod.startRedis(AOF);
-  await until("the wait", async () => (await pod.redis.log()).includes("Waiting for a master to copy from"));
+  await until("the wait", async () => (await pod.redis.log()).includes("Waiting for a master to sync from"));
 }
 
 export async function keysOf(pod: Pod): Promise<string[]> {

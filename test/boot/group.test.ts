@@ -145,7 +145,7 @@ async function handOver(sandbox: Sandbox, pods: readonly Pod[], master: Pod): Pr
   await until("some writes", async () => acknowledged.length > 100);
   const before = acknowledged.length;
   const hook = await master.preStop({ REDIS_HA_PRESTOP_HANDLERS_S: "1" });
-  expect(hook.log).toContain("handing over by the sentinel");
+  expect(hook.log).toContain("switching over by the sentinel");
   expect(hook.code).toBe(0);
   expect(hook.log).not.toContain("ending nevertheless");
   await writing;
@@ -172,7 +172,7 @@ async function handOver(sandbox: Sandbox, pods: readonly Pod[], master: Pod): Pr
   await until("no replica", async () => (await next.info("replication")).connected_slaves === "0");
   await sandbox.publish([next]);
   const alone = await next.preStop();
-  expect(alone).toMatchObject({ code: 0, log: expect.stringContaining("nothing to hand over to") });
+  expect(alone).toMatchObject({ code: 0, log: expect.stringContaining("has no replica, so there is no switchover") });
 }
 
 async function countLogLines(pod: Pod): Promise<number> {

@@ -46,7 +46,7 @@ async function expectHandOver(context: TestContext, fault: (master: Pod, workloa
 
     const log = await fault(master, workload);
     expect(log).toContain("has been a replica for");
-    expect(log).not.toContain("handing over by the sentinel");
+    expect(log).not.toContain("switching over by the sentinel");
     expect(await handlers.untilNotice("HandedOver")).toContain(`the kubelet is stopping the Redis container of ${master.uid}`);
     const before = writer.acknowledged.length;
     await until("more writes", async () => writer.acknowledged.length > before, WAIT_MS);

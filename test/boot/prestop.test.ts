@@ -51,7 +51,7 @@ test("preStop without any sentinel ends within its time limit and leaves a maste
   for (const pod of [master, replica]) pod.sentinel.kill();
   const { code, log } = await master.preStop({ REDIS_HA_GRACE_S: "9", REDIS_HA_PRESTOP_HANDLERS_S: "1" });
   expect(code).toBe(0);
-  expect(log).toContain("cannot hand over");
+  expect(log).toContain("do not name this server as the master");
   expect(log).toContain("still the master after 4 s, ending nevertheless");
   expect(await master.call("set", "a", "b")).toEqual(["OK"]);
 });
@@ -138,7 +138,7 @@ test("preStop waits longer for connected handlers, and does not interfere if ano
   handlers.destroy();
   expect(code).toBe(0);
   expect(log.split("\n").filter((line) => line !== "")).toEqual([
-    "redis-ha: prestop: no hand-over: another process has paused writes, or this server does not answer",
+    "redis-ha: prestop: no switchover: another process has paused writes, or this server does not answer",
     "redis-ha: prestop: still the master after 6 s, ending nevertheless",
   ]);
 });
@@ -154,7 +154,7 @@ test("preStop of a master without a replica waits for the group's other pods, an
   expect(await master.role()).toBe("master");
   replica.startRedis([]);
   const { code, log } = await hook;
-  expect({ code, log }).toEqual({ code: 0, log: expect.stringContaining("handing over by the sentinel") });
+  expect({ code, log }).toEqual({ code: 0, log: expect.stringContaining("switching over by the sentinel") });
   expect(await replica.role()).toBe("master");
 });
 

@@ -250,7 +250,7 @@ export async function handOver(pod: Pod, mayGoOn: () => boolean, hook: Hook): Pr
     await announceEnding(pod);
     return false;
   }
-  pod.log(`prestop: handing over by the sentinel ${sentinel}`);
+  pod.log(`prestop: switching over by the sentinel ${sentinel}`);
   if (!(await hold(pod)) || !(await caughtUp(pod, sentinel, hook))) return resumeWrites(pod, hook);
   const reply = String((await call(pod, sentinel, SENTINEL_PORT, [["SENTINEL", "FAILOVER", pod.group]], 2000))?.[0] ?? "");
   if (!/^(OK)?$|INPROG/.test(reply)) return resumeWrites(pod, hook);

@@ -225,7 +225,7 @@ export class Standing {
   #takeVerdict(verdict: Verdict): void {
     const out = this.#out;
     if (verdict === "copying" && !out.isCopying) {
-      this.#pod.log("the guard keeps this server out of elections until it has copied its master's data");
+      this.#pod.log("the guard keeps this server out of elections until its full sync is complete");
       Object.assign(out, { isCopying: true, mustWakeHandlers: true, formerEpoch: undefined });
       this.#noteChange();
     }
