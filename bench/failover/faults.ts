@@ -77,7 +77,7 @@ const PLAIN = {
     },
   },
   handover: {
-    what: "hand-over on request",
+    what: "switchover on request",
     kind: "planned",
     make: async ({ stack }) => await stack.handover(),
   },

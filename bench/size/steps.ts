@@ -48,7 +48,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     },
   },
   rollout: {
-    what: "roll-out",
+    what: "rollout",
     async run(setUp, { members }) {
       await setUp.kubectl("rollout", "restart", setUp.workload);
       return await setUp.untilWhole(members.length, members);
@@ -81,7 +81,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
     },
   },
   "way-back": {
-    what: "the way back to a plain Redis",
+    what: "redis-ha is removed",
     kinds: ["redis-ha"],
     extra: true,
     last: true,

@@ -175,7 +175,7 @@ class FaultRunner {
 
 /** A harmless substitute for a fault that could destroy the only copy of the newest data. */
 const HANDOVER = ((): SoakFault => {
-  const found = SOAK_FAULTS.find(({ what }) => what === "a hand-over on request");
-  if (found === undefined) throw new Error("the soak has no hand-over");
+  const found = SOAK_FAULTS.find(({ what }) => what === "a switchover on request");
+  if (found === undefined) throw new Error("the soak has no switchover");
   return found;
 })();

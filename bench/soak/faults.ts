@@ -112,7 +112,7 @@ const GROUP: readonly SoakFault[] = [
       void (await kubectl(scene, "delete", "pod", nameOf(scene.pods[0]), "--force", "--grace-period=0", "--wait=false")),
   },
   {
-    what: "a roll-out",
+    what: "a rollout",
     cost: "none",
     deadly: true,
     scope: "group",
@@ -123,7 +123,7 @@ const GROUP: readonly SoakFault[] = [
     },
   },
   {
-    what: "a hand-over on request",
+    what: "a switchover on request",
     cost: "none",
     deadly: false,
     scope: "group",

@@ -19,10 +19,10 @@ const end = (what: string): string => `<!-- end of ${what} -->`;
 
 /** The faults in the order of the table, with their titles. */
 const FAULT_TITLES: Readonly<Record<string, string>> = {
-  handover: "planned hand-over",
+  handover: "switchover",
   kill9: "kill -9",
   delete: "pod deleted",
-  rollout: "roll-out",
+  rollout: "rollout",
   "node-off": "node stays off",
   "node-off-agent": "the same, with the agent",
 };

@@ -152,7 +152,7 @@ export const PROCESSES: Faults = {
     },
   },
   "master-in-handover": {
-    what: "the master killed during a hand-over",
+    what: "the master killed during a switchover",
     allowed: "death",
     varies: true,
     act: async (scene) => {

@@ -41,7 +41,7 @@ test("the table has only measured clients, and states the time without power and
     .replace(/ +/g, " ")
     .split("\n");
   expect(lines.toSpliced(1, 1)).toEqual([
-    "| client | planned hand-over | node stays off |",
+    "| client | switchover | node stays off |",
     expect.stringContaining("| 1.2 (3) → 0.3 | **stuck** → 0.3 |"),
     "",
     "The node stayed off until all writers were back, or for 60 s.",
