@@ -4,15 +4,10 @@
  */
 import { expect, onTestFinished, test } from "vitest";
 import { serverBinary } from "../servers/supported.ts";
-import { Handlers } from "./handlers.ts";
+import { startContainers, startManagedGroup } from "./managed-group.ts";
 import type { Pod } from "./pod.ts";
-import { PASSWORD, Sandbox } from "./sandbox.ts";
+import { Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
-
-function start(pod: Pod): void {
-  pod.startSentinel();
-  pod.startRedis([]);
-}
 
 const follows = async (replica: Pod, master: Pod): Promise<boolean> =>
   (await replica.info("replication")).master_link_status === "up" && (await replica.role()).includes(master.ip);
@@ -20,10 +15,7 @@ const follows = async (replica: Pod, master: Pod): Promise<boolean> =>
 test("a new sentinel does not help to elect a replica that lacks the writes of a silent master", async () => {
   const sandbox = await Sandbox.make(await serverBinary("redis 8.0"));
   onTestFinished(() => sandbox.close());
-  const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
-  await sandbox.publish(pods);
-  for (const pod of pods) start(pod);
-  const handlers = await Handlers.make(pods, PASSWORD);
+  const { pods, handlers } = await startManagedGroup(sandbox);
   onTestFinished(() => handlers.close());
   const master = await until("a master", async () => handlers.master, 60_000);
   const [drained, behind] = pods.filter((pod) => pod !== master) as [Pod, Pod];
@@ -44,7 +36,7 @@ test("a new sentinel does not help to elect a replica that lacks the writes of a
   await sandbox.publish([master, behind, replacement]);
   handlers.register(replacement);
   handlers.pods = [master, behind, replacement];
-  start(replacement);
+  startContainers(replacement);
   expect(await handlers.untilNotice("WaitingForLastMaster")).toContain(`${master.uid} (${master.ip})`);
   expect(await replacement.sentinel.log()).toContain("starting without a master");
   await until("the master to be down", async () => (await behind.monitored()).flags?.includes("s_down"), 30_000);

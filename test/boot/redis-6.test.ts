@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { describe, test } from "vitest";
 import { ENV, REDIS_PORT } from "../../model/names.ts";
 import { ask } from "./ask.ts";
-import { Handlers } from "./handlers.ts";
+import { startManagedGroup } from "./managed-group.ts";
 import { GROUP } from "./pod.ts";
 import { LACKS_REDIS_6, redis6Binary } from "./redis-6.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
@@ -40,13 +40,7 @@ describe.skipIf(LACKS_REDIS_6).concurrent("Redis 6.2", () => {
   test("the handlers set min-replicas-to-write, and change the password", async ({ expect, onTestFinished }) => {
     const sandbox = await makeSandbox(PASSWORD);
     onTestFinished(() => sandbox.close());
-    const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
-    await sandbox.publish(pods);
-    for (const pod of pods) {
-      pod.startSentinel();
-      pod.startRedis([]);
-    }
-    const handlers = await Handlers.make(pods, PASSWORD);
+    const { pods, handlers } = await startManagedGroup(sandbox);
     onTestFinished(() => handlers.close());
     await until("a whole group", async () => handlers.state === "ok" && handlers.keptPasswords, 60_000);
     const wanted = { "min-replicas-to-write": "1", "min-replicas-max-lag": "2" };

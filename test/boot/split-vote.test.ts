@@ -2,9 +2,9 @@
 import { expect, onTestFinished, test } from "vitest";
 import { voteForRival } from "../servers/split-vote.ts";
 import { serverBinary } from "../servers/supported.ts";
-import { Handlers } from "./handlers.ts";
+import { startManagedGroup } from "./managed-group.ts";
 import { GROUP, type Pod } from "./pod.ts";
-import { PASSWORD, Sandbox } from "./sandbox.ts";
+import { Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
 
 const WAIT_MS = 60_000;
@@ -13,13 +13,7 @@ const HOUR_MS = String(3_600_000);
 test("the handlers promote a replica during an election that no sentinel can win", async () => {
   const sandbox = await Sandbox.make(await serverBinary("redis 8.0"));
   onTestFinished(() => sandbox.close());
-  const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
-  await sandbox.publish(pods);
-  for (const pod of pods) {
-    pod.startSentinel();
-    pod.startRedis([]);
-  }
-  const handlers = await Handlers.make(pods, PASSWORD);
+  const { pods, handlers } = await startManagedGroup(sandbox);
   onTestFinished(() => handlers.close());
   const master = await until("a master", async () => handlers.master, WAIT_MS);
   const replicas = pods.filter((pod) => pod !== master);
