@@ -58,9 +58,20 @@ async function requestHandover({ k8s, namespace }: Group): Promise<void> {
   await k8s.kubectl(["-n", namespace, "annotate", "--overwrite", "service", "cache-master", "redis-ha.io/handover=any"]);
 }
 
+/** The kubelet doubles its delay with each further restart of a container (CrashLoopBackOff), and the tests share one group. */
+async function replaceRestartedPods(group: Group): Promise<void> {
+  const pods = await group.pods();
+  const restarted = pods.filter(({ status }) => status?.containerStatuses?.some(({ restartCount }) => restartCount >= 2));
+  for (const { metadata } of restarted) {
+    await group.k8s.kubectl(["-n", group.namespace, "delete", "pod", metadata?.name ?? ""]);
+    await waitUntil("a whole group with the new pod", WHOLE_MS, async () => await group.whole(EXPECTED));
+  }
+}
+
 /** Starts a hand-over or a failover, and waits until the leader stops at `moment`. */
 async function interrupt(k8s: K8s, group: Group, moment: Moment) {
   await twoHandlers(k8s);
+  await replaceRestartedPods(group);
   await group.client.startWriters(await group.throughService(), moment.kind === "failover" ? CONFIRMED : {});
   await group.client.calm();
   breakpoint = await stopLeaderAt(k8s, moment);

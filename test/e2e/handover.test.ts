@@ -61,15 +61,17 @@ test("one second apart, by request and by a deletion, then a cordon and a drain:
   const gaps: number[] = [];
   const masters = [await group.master()];
   const handOver = async (begin: (master: string) => Promise<void>): Promise<void> => {
-    const { name } = await group.master();
-    const old = await group.replicationIds(await group.throughService());
+    const { name, ip } = await group.master();
+    // Ask the pods, because kube-proxy can lead to the former master for another second.
+    const old = await group.replicationIds(await group.at(ip));
     await space.client.window(true);
     await begin(name);
     await another(group, name);
     await sleep(1000);
     gaps.push(Math.round(servedGapMs(await space.client.window())));
-    masters.push(await group.master());
-    expect((await group.replicationIds(await group.throughService())).before, "promoted once, from the one before").toBe(old.now);
+    const next = await group.master();
+    masters.push(next);
+    expect((await group.replicationIds(await group.at(next.ip))).before, "promoted once, from the one before").toBe(old.now);
   };
   for (let count = 0; count < ROUNDS; count += 1) await handOver(async () => await ask(group));
   for (let count = 1; count < ROUNDS; count += 1) await handOver(async (name) => await remove(k8s, space.namespace, name));
