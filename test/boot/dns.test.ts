@@ -42,7 +42,7 @@ describe.concurrent("without DNS", () => {
 
   test.for([
     ["exit 1", "still the master after"],
-    ["exit 0", "nothing to hand over to"],
+    ["exit 0", "has no replica, so there is no switchover"],
   ] as const)("a master without a replica ends early only if DNS says that it is alone: %s", async ([resolver, end], context) => {
     const sandbox = await newSandbox(context);
     await sandbox.fake("resolver", resolver);
