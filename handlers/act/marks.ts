@@ -90,11 +90,14 @@ export async function markService(context: ActContext, action: MarkServiceAction
   if (service === undefined) return refused("the master Service does not exist");
   const cleared = Object.fromEntries(action.clearRequests.map((request) => [REQUEST[request], null]));
   const halted = haltText(action.halted);
-  if (service.halted === halted && action.clearRequests.length === 0) return DONE;
+  const removesRequest = action.clearRequests.length > 0;
+  if (service.halted === halted && !removesRequest) return DONE;
+  // Without this condition, the patch would also remove a request that a user has made since the facts were read.
+  const condition = removesRequest ? { resourceVersion: service.resourceVersion } : {};
   return patched(
     `service ${service.name}`,
     context.kube.mergePatch(PATH.services(context.group.namespace, service.name), {
-      metadata: { annotations: { [MARK.halted]: halted ?? null, ...cleared } },
+      metadata: { ...condition, annotations: { [MARK.halted]: halted ?? null, ...cleared } },
     }),
   );
 }

@@ -66,11 +66,9 @@ export class CarryOut {
     } finally {
       this.isChangingMaster = false;
     }
-    // If the promotion did not succeed, skip `mark-service`. That action would remove the user's request from the
-    // Service, and the retry still needs the request.
-    const unfulfilled = urgent.some(({ kind }, index) => kind === "promote" && outcomes[index] !== "done");
+    const skipsMark = urgent.some(({ kind }, index) => outdatesMark(kind, outcomes[index]));
     const background = actions.filter(({ kind }) => ACTIONS[kind].phase === "background");
-    for (const action of background) if (!(unfulfilled && action.kind === "mark-service")) this.#later(context, action);
+    for (const action of background) if (!(skipsMark && action.kind === "mark-service")) this.#later(context, action);
     const others = actions.filter(({ kind }) => ACTIONS[kind].phase === "parallel");
     const memory = remember(urgent, outcomes, facts, before);
     outcomes.push(...(await Promise.all(others.map((action) => this.#one(context, action)))));
@@ -153,6 +151,14 @@ export class CarryOut {
       background,
     };
   }
+}
+
+/**
+ * Whether the outcome of an urgent action outdates the `mark-service` of the same plan. After a promotion that did not
+ * succeed, the halt goes on. After a switchover that succeeded, the patch that moved the Service has removed the request.
+ */
+function outdatesMark(kind: Action["kind"], outcome: ActResult["outcome"] | undefined): boolean {
+  return outcome === "done" ? kind === "handover" : kind === "promote";
 }
 
 /** Actions of one kind can run at the same time for different subjects. */

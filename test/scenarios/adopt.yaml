@@ -236,7 +236,7 @@ if both have their own data, a user must choose:
       state: waiting
     - at: 10s
       service: { promote: a }
-      plan: ["promote a for person after none: votes 0 epoch 1 others none told a", mark service not halted clear promote]
+      plan: ["promote a for person after none: votes 0 epoch 1 others none told a", mark service not halted]
 
 an interrupted adoption leaves no second master while a user must choose:
   about: the outsider restarted empty directly after the promotion of its copy, and has new keys (found by simulation, seed 6104424)

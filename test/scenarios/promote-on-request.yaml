@@ -6,7 +6,7 @@ a user chooses a master in a halted group:
       pods: { a: volume=data-a, b: volume=data-b }
       sentinels: { a: idle, b: idle, c: idle }
       service: { selects: a, record: a epoch 7, halted: "HaltedManualRecovery: …", promote: b }
-      plan: ["promote b for person after a: votes 0 epoch 8 others a told a b c", mark service not halted clear promote]
+      plan: ["promote b for person after a: votes 0 epoch 8 others a told a b c", mark service not halted]
 
 a request is refused while there is a master:
   about: while the master works, the annotation for a hand-over moves its role
@@ -64,4 +64,4 @@ a request does not replace a master that has missed one answer:
     - at: 1s
       when: the master answers each read too late, so each timeout is short
       redis: { a: timeout was-master missed=1s }
-      plan: ["promote b for person after a: votes 0 epoch 8 others c told a b c", mark service not halted clear promote]
+      plan: ["promote b for person after a: votes 0 epoch 8 others c told a b c", mark service not halted]

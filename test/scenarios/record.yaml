@@ -41,7 +41,7 @@ a minority of the sentinels is not enough for a record:
       state: halted
     - at: 20s
       service: { promote: b, halted: HaltedRecordMissing }
-      plan: ["promote b for person after z: votes 0 epoch 8 others c told b c d", mark service not halted clear promote]
+      plan: ["promote b for person after z: votes 0 epoch 8 others c told b c d", mark service not halted]
 
 a Service that was given back gets no record:
   about: the last injected pod is being deleted and no longer answers

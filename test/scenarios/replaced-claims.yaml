@@ -21,7 +21,7 @@ the original of a pool is restored from a snapshot:
       because: [the replaced PVC data (1000 keys), redis-ha.io/promote=a, redis-ha.io/promote=b]
     - at: 200s
       service: { promote: a }
-      plan: ["promote a for person after b: votes 0 epoch 8 others b told a b", mark service not halted clear promote]
+      plan: ["promote a for person after b: votes 0 epoch 8 others b told a b", mark service not halted]
 
 the original of a pool is replaced by an empty claim:
   about: nobody has to choose

@@ -65,7 +65,8 @@ export const promoteOnRequest: Policy = (context): Step => {
         reason: REASON.PromotedByPerson,
         message,
       },
-      { kind: "mark-service", halted: undefined, clearRequests: ["promote"] },
+      // The patch that moves the Service removes the request.
+      { kind: "mark-service", halted: undefined, clearRequests: [] },
     ],
     state: "waiting",
     stop: true,

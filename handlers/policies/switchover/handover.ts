@@ -188,8 +188,8 @@ export const handover: Policy = (context): Step => {
   const { eligible, lagging } = worthAPause(context, found, possible);
   if (eligible.length === 0) return awaitCatchUp(context, handoverWanted, lagging);
   const chosen = eligible[0];
-  // A request without a specific pod (such as `any`) gets only one try, so remove it in this round. A request for a
-  // specific pod is removed when the hand-over succeeds (`fulfilsRequest` in act/route-service.ts).
+  // A switchover that succeeds removes the request itself (`fulfilsRequest` in act/route-service.ts). A request without a
+  // specific pod (such as `any`) gets only one try, so it is also removed after a failure.
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
   return afterWorkers(found, handoverWanted, facts.at, {
     actions: [
