@@ -6,15 +6,13 @@ import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
 import { eventually, type Pod, Pods, storeEnv } from "../../test/archive/lib/pods.ts";
 import { programOf, type Version } from "../../test/archive/lib/redis.ts";
 import { startStore } from "../../test/archive/lib/stores.ts";
-import { quantile } from "../quantile.ts";
+import { median } from "../quantile.ts";
 import { fill, KEYS, VALUE_BYTES, write } from "./load.ts";
 
 export const VERSION: Version = "redis 8.8";
 const RATE = 50_000;
 const COMMANDS = 1_000_000;
 const TICKS_PER_SECOND = 100;
-
-const median = (values: readonly number[]): number => quantile(values, 0.5);
 
 function cpuSeconds(pid: number | undefined): number {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8").replace(/.*\) /, "").split(" ");

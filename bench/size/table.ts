@@ -1,6 +1,6 @@
 /** The results of `bench:size` as two tables for each size. */
 import { circumstances, splitTable } from "../../scripts/markdown.ts";
-import { quantile } from "../quantile.ts";
+import { median } from "../quantile.ts";
 import type { KindName } from "../throughput/setups.ts";
 import { STEPS } from "./steps.ts";
 import type { Work } from "./work.ts";
@@ -46,15 +46,11 @@ const seconds = (ms: number): string => (ms === 0 ? "" : `${(ms / 1000).toFixed(
 
 /** One row for all runs of a step with one set-up: the sum of the losses, and the median of each other figure. */
 function rowOf(what: string, kind: KindName, runs: readonly Sample[]): string[] {
-  const median = (figure: Figure): number =>
-    quantile(
-      runs.map((run) => run[figure]),
-      0.5,
-    );
+  const medianOf = (figure: Figure): number => median(runs.map((run) => run[figure]));
   const lost = runs.reduce((sum, { lostWrites, missingKeys }) => sum + lostWrites + missingKeys, 0);
-  const counts = [lost, median("masterForks"), median("fullCopies"), median("loads")];
-  const times = [median("wholeMs"), median("gapMs")].map(seconds);
-  return [what, kind, ...times, ...counts.map(String), seconds(median("ownLoadMs")), seconds(median("beforeServerMs"))];
+  const counts = [lost, medianOf("masterForks"), medianOf("fullCopies"), medianOf("loads")];
+  const times = [medianOf("wholeMs"), medianOf("gapMs")].map(seconds);
+  return [what, kind, ...times, ...counts.map(String), seconds(medianOf("ownLoadMs")), seconds(medianOf("beforeServerMs"))];
 }
 
 export function resultsText({ about, samples }: Results): string {

@@ -19,6 +19,8 @@ const values = readOptions("bench:scale:real", "Measures many real groups on a r
   json: { type: "string", help: "write the results to this file" },
 });
 
+const runs = Number(values.runs);
+if (!Number.isInteger(runs) || runs < 1) throw new Error("--runs needs a whole number above 0");
 const results = new Results(Number(values.groups), values.json);
 const parts = new Set(values.parts.split(","));
 process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
@@ -26,8 +28,7 @@ try {
   await up({ name: CLUSTER, images: [IMAGE], auditLog: parts.has("bystanders") });
   const k8s = connectK8s({ cluster: CLUSTER });
   await step("install redis-ha from this checkout", () => installFromSources(k8s, CLUSTER));
-  if (parts.has("pods"))
-    await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds), Number(values.runs)));
+  if (parts.has("pods")) await step("the CPU of pods", () => measurePods(results, k8s, Number(values.seconds), runs));
   if (parts.has("creation"))
     await step("create the groups", () => measureCreation(results, k8s, Number(values.groups), Number(values["wait-seconds"])));
   if (parts.has("idle")) await step("the CPU of the handlers", () => measureHandlers(results, k8s, Number(values.seconds)));
