@@ -5,6 +5,7 @@ import {
   type PasswordPlace,
   passwordInOptions,
   passwordSource,
+  placesOfOtherOptions,
   type ServerInPod,
 } from "../../webhook/pod/password-source.ts";
 
@@ -31,7 +32,9 @@ const IN_SPEC = "the pod template";
 export async function containerPassword(server: ServerInPod, read: ReadKey): Promise<ContainerPassword> {
   const source = passwordSource(server);
   if (source === undefined) throw new UnknownPassword("the value of --requirepass cannot be traced");
-  const open = source.places.map((place) => ({ place, where: IN_SPEC }));
+  // The other options come last: an ACL rule may list several passwords, and must not replace the one that a group has.
+  const places = source.isCertain ? source.places : [...source.places, ...placesOfOtherOptions(server)];
+  const open = places.map((place) => ({ place, where: IN_SPEC }));
   for (let count = 0, next = open.shift(); next !== undefined; next = open.shift()) {
     if (++count > MAX_PLACES) throw new UnknownPassword(`the server has more than ${MAX_PLACES} sources of settings`);
     const { text, format } = next.place;

@@ -73,6 +73,21 @@ export function passwordSource(server: ServerInPod): PasswordSource | undefined 
   return config === undefined && places.length === 0 ? undefined : { places, isCertain };
 }
 
+const OPTION_WITH_FILE = /--(?:aclfile|include)[\s\\]{1,64}["']?(\/[\w./-]+)/g;
+/** Captures the first password in the rule of the user `default`. The rule ends at the next option. */
+const OPTION_WITH_RULE = /(?:^|\s)--user[ \t]+["']?default(?=\s)(?:(?!\s--).){0,1024}?[ \t]["'\\]?>([^\s"']+)/;
+
+/** The places of a password that the options `--user default`, `--aclfile` and `--include` give the server. */
+export function placesOfOtherOptions(server: ServerInPod): PasswordPlace[] {
+  const line = wordsOf(server).join(" ");
+  const inRule = OPTION_WITH_RULE.exec(line)?.[1];
+  const paths = [...line.matchAll(OPTION_WITH_FILE)].map(([, path = ""]) => path).slice(-MAX_PATHS);
+  return [
+    ...(inRule === undefined ? [] : ofShellWord(server, inRule, line)),
+    ...paths.toReversed().flatMap((path) => filePlaces(server, path, "config")),
+  ];
+}
+
 /** Each variable can cost a request and a failed login. */
 const MAX_VARIABLES = 8;
 const LIKE_PASSWORD = /pass|auth|(^|_)pwd?$/i;

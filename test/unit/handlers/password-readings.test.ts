@@ -9,6 +9,8 @@ const KEYS: Readonly<Record<string, string>> = {
   "login/word": "of-secret",
   "files/locked.conf": "requirepass of-file\n",
   "files/open.conf": "maxmemory 1gb\n",
+  "files/locked.acl": "user app on >of-app +get\nuser default on >of-file ~* &* +@all\n",
+  "files/open.acl": "user default on nopass ~* &* +@all\nuser app on >of-app +get\n",
 };
 const variable = (name: string, key: string): JsonObject => ({ name, valueFrom: { secretKeyRef: { name: "login", key } } });
 const script = (text: string): JsonObject => ({ command: ["sh", "-c", text] });
@@ -40,6 +42,21 @@ test.for<[string, JsonObject, string]>([
   expect(chosen.password).toBe(running);
   expect(await choose(fields, undefined, chosen)).toEqual(chosen);
   expect(`${chosen.where} ${chosen.insteadOf}`).not.toMatch(/of-secret|of-file/);
+});
+
+const WORD = { env: [variable("WORD", "word")] };
+
+test.for<[string, JsonObject, string]>([
+  ["an ACL file", { args: ["--aclfile", "/conf/locked.acl"] }, "of-file"],
+  ["an ACL file in a script", script('exec redis-server /conf/open.conf --aclfile "/conf/locked.acl"'), "of-file"],
+  ["an ACL file that locks only another user", { args: ["--aclfile", "/conf/open.acl"] }, ""],
+  ["an ACL file beside --requirepass", { args: ["--requirepass", "given", "--aclfile", "/conf/locked.acl"] }, "given"],
+  ["an included file", { args: ["--include", "/conf/locked.conf"] }, "of-file"],
+  ["a rule for default", { args: ["--user", "default", "on", ">$(WORD)", "~*", "+@all"], ...WORD }, "of-secret"],
+  ["a rule for default in a script", { ...script('redis-server --user default on ">$WORD" +@all'), ...WORD }, "of-secret"],
+  ["a rule for another user", { args: ["--user", "default", "on", "nopass", "--user", "app", "on", ">of-app"] }, ""],
+])("the options give a new group its password: %s", async ([, fields, password]) => {
+  expect((await choose(fields, undefined)).password).toBe(password);
 });
 
 test("the chosen place is followed, until the manifest names another one", async () => {
