@@ -129,7 +129,8 @@ test.each([
 ] as const)("the append-only data of %s is named as such", async (version, name) => {
   await using servers = new Servers(version);
   const folder = await servers.folder();
-  const server = await servers.start({ args: ["--dir", folder, "--appendonly", "yes"] });
+  // With `everysec`, a running fsync can delay the write. Until then the file of 6.2 is only its preamble, a valid RDB file.
+  const server = await servers.start({ args: ["--dir", folder, "--appendonly", "yes", "--appendfsync", "always"] });
   await server.call("BGREWRITEAOF");
   await seen("the rewrite", async () => (await server.info("aof_rewrite_in_progress")) === "0");
   await server.call("SET", "later", 1);
