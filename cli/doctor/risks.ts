@@ -18,7 +18,11 @@ import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const sizes: Check = (facts) => {
   const judged = new Set(facts.groups.flatMap(({ namespace, cluster, survival }) => (survival ? `${namespace}/${cluster}` : [])));
-  return groupsOf(facts).flatMap((group) => whileWaiting(awaitedSize(facts, group), shape(facts, group, judged.has(group.name))));
+  return groupsOf(facts).flatMap((group) => {
+    // The handlers have no judgement while the master changes or is late with an answer.
+    const isLeftToHandlers = judged.has(group.name) || awaitedBy(statusOf(facts, group)) !== undefined;
+    return whileWaiting(awaitedSize(facts, group), shape(facts, group, isLeftToHandlers));
+  });
 };
 
 /** What to wait for while the group has other pods than its workloads ask for. */
@@ -78,8 +82,8 @@ function sharedPasswords(checked: readonly GroupPods[], neighbours: readonly Gro
   );
 }
 
-/** @param isJudged the handlers have judged the places of the pods (survival-check.ts) */
-function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isJudged: boolean): Finding[] {
+/** @param isLeftToHandlers the handlers judge the places of the pods (survival-check.ts) */
+function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isLeftToHandlers: boolean): Finding[] {
   const [some, count] = [redis[0]?.pod, sentinels.length];
   const [workload, ofSentinels] = [advisedWorkload(facts, some), advisedWorkload(facts, sentinels[0])];
   // Unlike a scaling, the annotation outlasts the next apply.
@@ -89,7 +93,7 @@ function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isJudged: bo
   const found: Finding[] = [];
   if (redis.length === 1)
     found.push(finding("warning", "data", `${name} has only one Redis pod, so no replica can take over`, grow));
-  if (redis.length > 1 && nodes.size === 1 && !isJudged)
+  if (redis.length > 1 && nodes.size === 1 && !isLeftToHandlers)
     found.push(
       finding(
         "warning",

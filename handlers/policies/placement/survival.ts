@@ -30,7 +30,9 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
   const ofPods = [...size, ...(nodes.length > 0 ? nodes : zones)];
   const node = size.length + nodes.length === 0 && !losesRoute;
   const awaited = settled ? unrest.step : awaitedIn(unrest);
-  const staysAlone = layout.pods.filter(({ pod }) => pod.hasRedis && !pod.terminating).length <= 1;
+  const isAlone = layout.pods.filter(({ pod }) => pod.hasRedis && !pod.terminating).length <= 1;
+  const willGrow = (facts.singlePodDeployments ?? []).some(({ replicas, pendingReplicas }) => (pendingReplicas ?? replicas) > 1);
+  const staysAlone = isAlone && !willGrow;
   const outlastsChange = ({ kind }: Risk): boolean => kind === "cluster" || (kind === "size" && staysAlone);
   const forNow = (risk: Risk): Risk => {
     if (awaited !== undefined && !outlastsChange(risk)) return { ...risk, level: "info", help: ADVICE.waitFor(awaited).text };

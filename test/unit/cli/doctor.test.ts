@@ -391,3 +391,11 @@ test("pods that share a claim, and a Service that selects only the first pod, ar
   expect(messages).toContainEqual(expect.stringContaining("use the PersistentVolumeClaim a,"));
   expect(messages).toContainEqual(expect.stringContaining("Service shop/first selects Redis pods"));
 });
+
+test("pods on one node get no advice while the handlers wait for the master's answer", () => {
+  const facts = { ...healthy(), pods: ["a", "b", "c"].map((name) => redis(name, { node: "n" })) };
+  const groups = facts.groups.map((one) => ({ ...one, passing: { waitsFor: "an answer of the master a" } }));
+  const crowding = expect.objectContaining({ message: expect.stringContaining("are on node n") });
+  expect(examine(facts)).toContainEqual(crowding);
+  expect(examine({ ...facts, groups })).not.toContainEqual(crowding);
+});

@@ -8,7 +8,7 @@ import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { SPREAD } from "../../../model/timing.ts";
+import { SPREAD, STATUS } from "../../../model/timing.ts";
 import type { NodeFact } from "../../../model/workloads/nodes.ts";
 import {
   asMoveRecord,
@@ -17,6 +17,7 @@ import {
   type PlacementFacts,
   survivalText,
 } from "../../../model/workloads/survival.ts";
+import type { WorkloadFact } from "../../../model/workloads/workloads.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 
 interface Given {
@@ -32,6 +33,7 @@ interface Given {
   readonly leading?: boolean;
   /** the last pod belongs to a StatefulSet, and is written off */
   readonly hasLost?: boolean;
+  readonly singlePodDeployments?: GroupFacts["singlePodDeployments"];
 }
 
 function factsOf({ on, zones = "---", lastNode, situation, settings, hasLost, leading = true }: Given): GroupFacts {
@@ -78,6 +80,7 @@ class Rounds {
         ...base,
         at: base.at + this.#ms,
         wallTime: base.wallTime + this.#ms,
+        singlePodDeployments: given.singlePodDeployments,
         placement: { rebalance: true, check, ...given.placement },
         masterService: base.masterService && { ...base.masterService, ...(this.#record && { moves: this.#record }) },
       };
@@ -213,4 +216,14 @@ test("a group waits for a pod that catches up, but not for one that leaves the m
   const syncing = { redis: { a: "master 1000", b: "replica a 0 syncing" } };
   expect(helpFor({ on: "12", situation: syncing })).toBe("wait for the pods that start, end or catch up: b");
   expect(helpFor({ on: "1" })).toBe(ADVICE.runRedisPods(3).text);
+});
+
+test.each([
+  { replicas: 1, pendingReplicas: 3 },
+  { replicas: 3, pendingReplicas: undefined },
+])("a single pod waits for the growth of its Deployment, but not for good: %j", (size) => {
+  const given = { on: "1", singlePodDeployments: [size as WorkloadFact] };
+  const rounds = new Rounds().run({ on: "12" });
+  expect(rounds.run(given, 5000).memory.survival?.risks[0]?.help).toMatch(/^wait for /);
+  expect(rounds.run(given, STATUS.settlingMs).memory.survival?.risks[0]?.help).toBe(ADVICE.runRedisPods(3).text);
 });
