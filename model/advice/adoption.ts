@@ -26,6 +26,12 @@ export const ON_ADOPTION = {
       say`Watch progress: ${command(shell`redis-ha -n ${namespace} status ${cluster} --watch`)}`,
   ),
   watchRollOut: look((workload: AdvisedWorkload) => onWorkload(workload, "rollout status")),
+  /** For a StatefulSet, `rollout status` does not wait for surplus pods to end, and fails with the strategy OnDelete. */
+  watchScaleDown: look((workload: AdvisedWorkload, replicas: number) =>
+    workload.kind === "statefulset"
+      ? onWorkload(workload, "wait", shell`--for=jsonpath='{.status.replicas}'=${replicas} --timeout=1h`)
+      : onWorkload(workload, "rollout status"),
+  ),
   upgradePlainRedis: change(({ namespace, kind, name }: AdvisedWorkload, container: string, image: string) =>
     inNamespace(namespace, shell`set image ${`${kind}/${name}`} ${`${container}=${image}`}`),
   ),

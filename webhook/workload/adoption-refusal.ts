@@ -140,7 +140,7 @@ function commandsFor(
   const annotations = { ...asked };
   const steps: Advice[] = [];
   for (const obstacle of obstacles) {
-    if (obstacle.kind === "several") steps.push(ADVICE.scale(workload, 1), ADVICE.watchRollOut(workload));
+    if (obstacle.kind === "several") steps.push(ADVICE.scale(workload, 1), ADVICE.watchScaleDown(workload, 1));
     if (obstacle.kind === "shared") applyRemedy(annotations, obstacle);
     if (obstacle.kind === "shared-password") annotations[ANNOTATION.auth] = obstacle.auth;
     if (obstacle.kind === "tls") {

@@ -41,6 +41,15 @@ describe("each set-up", () => {
     expect(annotate(old).errors.at(-1)).toMatch(/These commands make a group:\n +kubectl -n shop /);
   });
 
+  test.for(cells((cell) => cell.outcome === "refused" && cell.kind === "StatefulSet"))(
+    "%s: the commands wait until only one pod is left",
+    ([, , old]) => {
+      const commands = annotate(old).errors.at(-1);
+      expect(commands).toContain("kubectl -n shop wait statefulset cache --for=jsonpath='{.status.replicas}'=1 --timeout=1h\n");
+      expect(commands).not.toContain("rollout status");
+    },
+  );
+
   test.for(cells((cell) => cell.outcome === "refused" && cell.storage === "memory"))("%s: can start empty", ([, , old]) => {
     expect(annotate(old).errors.join()).toContain(`${ANNOTATION.adoption}=start-empty`);
     expect(annotate(old, { ...GROUP, [ANNOTATION.adoption]: "start-empty" }).errors).toEqual([]);
