@@ -26,3 +26,9 @@ export function readOptions<const T extends Options>(script: string, what: strin
     process.exit(2);
   }
 }
+
+/** The value of an option that counts something. */
+export function countOf(flag: string, text: string | undefined): number {
+  if (!/^[1-9]\d*$/.test(text ?? "")) throw new Error(`${flag} needs a whole number above 0`);
+  return Number(text);
+}

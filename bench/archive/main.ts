@@ -1,7 +1,7 @@
 /** npm run bench:archive [-- --json FILE] [--only NAME,…] [--seconds N] [--rounds N] [--runs N] [--megabytes N] [--idle-seconds N] */
 import { writeFileSync } from "node:fs";
 import { cpus, loadavg } from "node:os";
-import { readOptions } from "../../scripts/options.ts";
+import { countOf, readOptions } from "../../scripts/options.ts";
 import { measureCatalog } from "./catalog.ts";
 import { measureOnCluster } from "./cluster.ts";
 import { measureArchiver, measureRestore, measureThroughput, VERSION } from "./local.ts";
@@ -17,10 +17,7 @@ const values = readOptions("bench:archive", "Measures what the archive costs, an
   "idle-seconds": { type: "string", default: "360", help: "how long requests are counted" },
 });
 
-function count(flag: keyof typeof values): number {
-  if (!/^[1-9]\d*$/.test(values[flag] ?? "")) throw new Error(`--${flag} needs a whole number above 0`);
-  return Number(values[flag]);
-}
+const count = (flag: keyof typeof values): number => countOf(`--${flag}`, values[flag]);
 
 const MEASURES: Readonly<Record<string, () => Promise<object>>> = {
   archiver: async () => [

@@ -13,7 +13,7 @@ import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
 import { say } from "../../scripts/driver/wait.ts";
 import { replaceBetween } from "../../scripts/markdown.ts";
-import { readOptions } from "../../scripts/options.ts";
+import { countOf, readOptions } from "../../scripts/options.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { PODS } from "../scale/real/workloads.ts";
 import { KINDS, type KindName } from "../throughput/setups.ts";
@@ -41,11 +41,9 @@ const values = readOptions("bench:size", "Measures how a plain Redis, bare repli
 });
 
 const kinds = chosen("--set-ups", values["set-ups"], KINDS) as KindName[];
-const runs = Number(values.runs);
-if (!Number.isInteger(runs) || runs < 1) throw new Error("--runs needs a whole number above 0");
+const runs = countOf("--runs", values.runs);
 const steps = stepsToRun(chosen("--only", values.only, STEPS), runs);
-const sizes = values.megabytes.split(",").map(Number);
-if (!sizes.every((size) => Number.isInteger(size) && size > 0)) throw new Error("--megabytes needs whole numbers above 0");
+const sizes = values.megabytes.split(",").map((size) => countOf("--megabytes", size));
 const image = fullName(values.image);
 const serverArgs = values["server-args"];
 const samples: Sample[] = [];

@@ -1,6 +1,6 @@
 /** The results of `bench:throughput` as a table. */
 import { circumstances, table } from "../../scripts/markdown.ts";
-import { quantile } from "../quantile.ts";
+import { median } from "../quantile.ts";
 import type { Sample } from "./load.ts";
 import { KINDS, type KindName } from "./setups.ts";
 
@@ -14,8 +14,6 @@ const TITLES: Readonly<Record<KindName, string>> = {
   bare: "bare replication with Sentinel",
   "redis-ha": "redis-ha",
 };
-
-const median = (values: readonly number[]): number => quantile(values, 0.5);
 
 /** Compares the samples of the same round, because the machine's speed changes between rounds. */
 function againstBare(samples: readonly Sample[], bare: readonly Sample[]): number {

@@ -2,7 +2,7 @@
 import { down, up, waitFor } from "../../../scripts/cluster/cluster.ts";
 import { step } from "../../../scripts/cluster/progress.ts";
 import { connectK8s, installFromSources } from "../../../scripts/driver/k8s.ts";
-import { readOptions } from "../../../scripts/options.ts";
+import { countOf, readOptions } from "../../../scripts/options.ts";
 import { Results } from "../results.ts";
 import { measureBystanders } from "./bystanders.ts";
 import { measureCreation } from "./creation.ts";
@@ -19,8 +19,7 @@ const values = readOptions("bench:scale:real", "Measures many real groups on a r
   json: { type: "string", help: "write the results to this file" },
 });
 
-const runs = Number(values.runs);
-if (!Number.isInteger(runs) || runs < 1) throw new Error("--runs needs a whole number above 0");
+const runs = countOf("--runs", values.runs);
 const results = new Results(Number(values.groups), values.json);
 const parts = new Set(values.parts.split(","));
 process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
