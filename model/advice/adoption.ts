@@ -3,7 +3,7 @@ import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, SECRET_KEY } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { change, command, look, say, type Wording } from "./advice.ts";
-import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload, waitForScale } from "./kubectl.ts";
 import { createPasswordSecret } from "./secrets.ts";
 
 const wordsOf = (names: readonly string[]): string[] => names.map((name) => shell`${name}`);
@@ -26,12 +26,7 @@ export const ON_ADOPTION = {
       say`Watch progress: ${command(shell`redis-ha -n ${namespace} status ${cluster} --watch`)}`,
   ),
   watchRollOut: look((workload: AdvisedWorkload) => onWorkload(workload, "rollout status")),
-  /** For a StatefulSet, `rollout status` does not wait for surplus pods to end, and fails with the strategy OnDelete. */
-  watchScaleDown: look((workload: AdvisedWorkload, replicas: number) =>
-    workload.kind === "statefulset"
-      ? onWorkload(workload, "wait", shell`--for=jsonpath='{.status.replicas}'=${replicas} --timeout=1h`)
-      : onWorkload(workload, "rollout status"),
-  ),
+  watchScaleDown: look((workload: AdvisedWorkload, replicas: number) => waitForScale(workload, "replicas", replicas)),
   upgradePlainRedis: change(({ namespace, kind, name }: AdvisedWorkload, container: string, image: string) =>
     inNamespace(namespace, shell`set image ${`${kind}/${name}`} ${`${container}=${image}`}`),
   ),

@@ -49,6 +49,15 @@ export const inNamespace = (namespace: string, ...parts: readonly string[]): Wor
 export const onWorkload = ({ namespace, kind, name }: AdvisedWorkload, verb: string, ...parts: readonly string[]): Wording =>
   inNamespace(namespace, verb, shell`${kind} ${name}`, ...parts);
 
+/**
+ * Waits until `counter` of the workload's status has the value `pods`. A Deployment has `rollout status` for that. For a
+ * StatefulSet, that command does not wait for surplus pods to end, and fails with the strategy OnDelete.
+ */
+export const waitForScale = (workload: AdvisedWorkload, counter: "replicas" | "readyReplicas", pods: number): Wording =>
+  workload.kind === "statefulset"
+    ? onWorkload(workload, "wait", shell`--for=jsonpath=${`{.status.${counter}}`}=${pods} --timeout=1h`)
+    : onWorkload(workload, "rollout status");
+
 export const patchTemplate = (workload: AdvisedWorkload, template: object): Wording =>
   onWorkload(workload, "patch", shell`-p ${JSON.stringify({ spec: { template } })}`);
 

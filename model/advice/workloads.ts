@@ -4,7 +4,7 @@ import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { type ArgoApplication, COMPARE_OPTIONS } from "../workloads/argo-cd.ts";
 import { change, joined, say, type Wording } from "./advice.ts";
-import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation } from "./kubectl.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation, waitForScale } from "./kubectl.ts";
 
 // `kubectl replace` would write the whole copy into this annotation, and the next `kubectl apply` would then remove all that
 // the user's file lacks, such as the group's annotations.
@@ -43,7 +43,7 @@ export const ON_WORKLOADS = {
       ...stopPods(workload, cluster),
       setAnnotation(workload, ANNOTATION.tls, null),
       onWorkload(workload, "scale", `--replicas=${replicas}`),
-      onWorkload(workload, "rollout status"),
+      waitForScale(workload, "readyReplicas", replicas),
     ];
     return say`Restart the group without TLS, and then make this change again. This restart keeps only the data that Redis saves: ${joined(steps, " && ")}`;
   }),

@@ -93,6 +93,30 @@ sideBySide("the way back", 2, {
   "TLS and one PVC, with a running pod": (cache) => leaveWithTls(cache, 1),
   "TLS and one PVC, without a pod": (cache) => leaveWithTls(cache, 0),
 
+  async "TLS and a StatefulSet with OnDelete"(space) {
+    const cache = space.other("statefulset");
+    const template = { ...IN_GROUP, [ANNOTATION.tls]: TLS };
+    await makeTlsSecret(cache.k8s, cache.namespace, await makeDayAuthority());
+    await cache.apply({ ...ON_CLAIMS, annotations: template, spec: { ...ON_CLAIMS.spec, updateStrategy: { type: "OnDelete" } } });
+    await cache.untilPods(1);
+    cache.login = OVER_TLS;
+    await cache.fill();
+
+    const withoutAnnotations = { annotations: { [ANNOTATION.cluster]: null, [ANNOTATION.tls]: null } };
+    const leave = [
+      "patch",
+      "statefulset",
+      "cache",
+      "-p",
+      JSON.stringify({ spec: { template: { metadata: withoutAnnotations } } }),
+    ];
+    const { stderr: refusal } = await cache.k8s.kubectl(["-n", cache.namespace, ...leave], { allowFailure: true });
+    await follow(ADVICE.removeTlsFirst({ ...cache.workload, annotations: { own: {}, template } }, "cache", 1), refusal);
+    cache.login = [];
+    await cache.expectKeys();
+    await cache.kubectl(...leave);
+  },
+
   async "TLS is added to a stopped group"(space) {
     const cache = space.other("statefulset");
     await makeTlsSecret(cache.k8s, cache.namespace, await makeDayAuthority());
