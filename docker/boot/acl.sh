@@ -119,7 +119,7 @@ check_replies() {
     ;;
   :*OK*) ;;
   :*)
-    die "refused: $where gives the user 'default' a password, but this group has auth: none; put the password into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY"
+    die "refused: $where gives the user 'default' a password, but redis-ha knows no password of this group; put the password into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY"
     ;;
   esac
   case $login in

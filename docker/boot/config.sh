@@ -169,7 +169,7 @@ refuse_settings() {
     die "refused: the configuration has 'cluster-enabled yes'; redis-ha makes groups of one master and its replicas, not Redis Cluster"
   setting requirepass
   [ -z "$value" ] || [ -n "${REDIS_HA_PASSWORD:-}" ] ||
-    die "refused: the configuration has a requirepass but this group has auth: none; put the password into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY"
+    die "refused: the configuration has a requirepass, but redis-ha knows no password of this group; put the password into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY"
   renamed=$(printf '%s\n' "$user_settings" | sed -n 's/^rename-command:\([^ ]*\).*/\1/p' | while read -r command; do
     if { needed_commands && echo acl; } | grep -Eq "^$command( |\$)"; then printf '%s ' "$command"; fi
   done)

@@ -64,7 +64,12 @@ const CASES: readonly Case[] = [
     conf: "user app on",
     refused: /not both/,
   },
-  { title: "a password in a group without one", file: "user default on >x ~* &* +@all", password: "", refused: /has auth: none/ },
+  {
+    title: "a password in a group without one",
+    file: "user default on >x ~* &* +@all",
+    password: "",
+    refused: /knows no password of this group/,
+  },
   {
     everywhere: true,
     title: "the group's password, and windows line ends",

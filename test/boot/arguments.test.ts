@@ -198,7 +198,7 @@ describe("what is refused or passed through", () => {
       expect(await pod.config("requirepass", "protected-mode")).toEqual({ requirepass: "", "protected-mode": "no" });
       const locked = await open.pod();
       const running = locked.startRedis(["--requirepass", "secret"]);
-      await until("the warning", async () => (await running.log()).includes("has auth: none"));
+      await until("the warning", async () => (await running.log()).includes("knows no password of this group"));
     } finally {
       await open.close();
     }

@@ -90,7 +90,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
         if (retired === "by the hook") return;
         if (retired !== false) continue;
         if (pod.sentinels().every((ip) => ip === pod.ip)) {
-          pod.log("prestop: no replica, nothing to hand over to");
+          pod.log("prestop: this master has no replica, so there is no switchover");
           return;
         }
         await sleep(1000);
