@@ -26,10 +26,12 @@ export class Catalog {
   /** those that have or had a base, oldest first */
   readonly histories: readonly History[];
 
-  constructor(entries: readonly Entry[]) {
+  /** @param damaged objects besides `entries` that cannot be read */
+  constructor(entries: readonly Entry[], damaged: readonly Entry[] = []) {
     this.entries = entries;
+    const damagedOf = Map.groupBy(damaged, ({ history }) => history);
     this.histories = [...Map.groupBy(entries, ({ history }) => history)]
-      .map(([name, own]) => new History(name, own))
+      .map(([name, own]) => new History(name, own, damagedOf.get(name)))
       .filter(({ terms }) => terms.length > 0)
       .sort((a, b) => a.from - b.from);
   }

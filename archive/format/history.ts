@@ -34,6 +34,8 @@ export class History implements Span {
   /** oldest first, like all lists here */
   readonly entries: readonly Entry[];
   readonly bases: readonly Base[];
+  /** objects besides `entries` that cannot be read */
+  readonly damaged: readonly Entry[];
   /** not among `entries`: they have no data, and never expire */
   readonly origins: readonly Origin[];
   readonly chain: Chain;
@@ -46,9 +48,9 @@ export class History implements Span {
   readonly #live: readonly Covered[];
   readonly #covered: readonly Covered[];
 
-  /** @param damaged objects besides `entries` that cannot be read */
   constructor(name: string, entries: readonly Entry[], damaged: readonly Entry[] = []) {
     this.name = name;
+    this.damaged = damaged;
     this.origins = entries.filter((one) => one.kind === "origin").sort((a, b) => a.time - b.time);
     this.entries = entries.filter(({ kind }) => kind !== "origin").sort((a, b) => a.time - b.time);
     this.bases = this.entries.filter((one) => one.kind === "base");

@@ -1,5 +1,5 @@
 /** Empty objects whose names say something about a history. They belong to no chain (docs/archive-format.md). Pure. */
-import { prefixOf } from "./names.ts";
+import { type Entry, parseKey, prefixOf } from "./names.ts";
 
 const GROUP = /^v1\/([\w.-]+)\/0{13}_group_([-a-z0-9]+)_([\w.-]+)$/;
 const LOST = /^(v1\/[\w.-]+\/\d{13}_)lost_(.*)$/;
@@ -20,6 +20,8 @@ export const missingNote = (message: string): string => `${PREFIX.exec(message)?
 
 export class Notes {
   readonly groups = new Map<string, GroupNote>();
+  /** the damaged objects that were given up. Their names still tell which time is lost */
+  readonly givenUp: Entry[] = [];
   /** the keys of the objects that were given up, and their prefixes */
   readonly #lost = new Set<string>();
 
@@ -28,7 +30,11 @@ export class Notes {
       const [, history, namespace = "", cluster = ""] = GROUP.exec(key) ?? [];
       if (history !== undefined) this.groups.set(history, { namespace, cluster });
       const [, prefix, rest] = LOST.exec(key) ?? [];
-      if (prefix !== undefined) this.#lost.add(prefix).add(`${prefix}${rest}`);
+      if (prefix === undefined) continue;
+      const lostKey = `${prefix}${rest}`;
+      this.#lost.add(prefix).add(lostKey);
+      const entry = parseKey(lostKey, 0);
+      if (entry !== undefined) this.givenUp.push(entry);
     }
   }
 

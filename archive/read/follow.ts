@@ -1,6 +1,6 @@
 /** Follows a history that is being written. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Asker, Catalog } from "../format/catalog.ts";
+import type { Asker } from "../format/catalog.ts";
 import { History } from "../format/history.ts";
 import { FORMAT } from "../format/limits.ts";
 import { startedAt } from "../format/lineage.ts";
@@ -8,7 +8,7 @@ import { SourceError, type Writes } from "../play/source.ts";
 import type { Store } from "../store/store.ts";
 import type { Position } from "../stream/link.ts";
 import { READ } from "./limits.ts";
-import { listEntries, listSince, pagesOf } from "./objects.ts";
+import { listCatalog, listSince, pagesOf } from "./objects.ts";
 import type { Reader } from "./reader.ts";
 
 export class Follower {
@@ -74,7 +74,7 @@ export class Follower {
       this.#reader.update([...entries.filter(({ time }) => time < since), ...recent]);
       return;
     }
-    const catalog = new Catalog(await listEntries(this.#store, signal));
+    const catalog = await listCatalog(this.#store, signal);
     this.#listedAt = performance.now();
     this.#reader.update(catalog.named(name)?.entries ?? []);
     const chosen = catalog.choose(this.#asker, Infinity);

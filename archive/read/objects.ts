@@ -1,5 +1,6 @@
 /** Lists the objects of an archive, and reads them with their checks. */
 import { DamagedObject, decodeObject, type Frames } from "../format/blocks.ts";
+import { Catalog } from "../format/catalog.ts";
 import { type Entry, folderOf, isLaterVersion, keyOf, parseKey, prefixOf } from "../format/names.ts";
 import { Notes } from "../format/notes.ts";
 import { StoreError } from "../store/errors.ts";
@@ -30,6 +31,11 @@ export async function listAll(store: Store, signal?: AbortSignal): Promise<Listi
   if (listed.some(({ key }) => isLaterVersion(key)))
     throw new LaterFormat(`${store.name} has an archive in a later format; upgrade redis-ha`);
   return listingOf(listed);
+}
+
+export async function listCatalog(store: Store, signal?: AbortSignal): Promise<Catalog> {
+  const { entries, notes } = await listAll(store, signal);
+  return new Catalog(entries, notes.givenUp);
 }
 
 export async function listSince(store: Store, history: string, time: number, signal: AbortSignal): Promise<Entry[]> {

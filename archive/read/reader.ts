@@ -16,12 +16,15 @@ export class Reader {
   readonly #store: Store;
   readonly #time: number;
   readonly #damaged = new Map<string, DamagedObject>();
+  /** the damaged objects that were known before it began to read */
+  readonly #givenUp: readonly Entry[];
   /** without the damaged objects */
   #history: History;
 
   /** @param time the wanted time; Infinity: the end */
   constructor(store: Store, history: History, time: number) {
     this.#store = store;
+    this.#givenUp = history.damaged;
     this.#history = history;
     this.#time = time;
   }
@@ -39,7 +42,7 @@ export class Reader {
     this.#history = new History(
       this.#history.name,
       entries.filter((entry) => !this.#damaged.has(keyOf(entry))),
-      entries.filter((entry) => this.#damaged.has(keyOf(entry))),
+      [...this.#givenUp, ...entries.filter((entry) => this.#damaged.has(keyOf(entry)))],
     );
   }
 

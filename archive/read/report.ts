@@ -44,7 +44,9 @@ export async function report(store: Store, options: ReportOptions = {}): Promise
       if (!notes.accepts(message)) await store.put(missingNote(message), [], signal);
   }
   const { all, notes } = await look();
-  const good = new Catalog(all.entries.filter((entry) => results.get(keyOf(entry)) === undefined));
+  const isDamaged = (entry: Entry): boolean => results.get(keyOf(entry)) !== undefined;
+  const readable = all.entries.filter((entry) => !isDamaged(entry));
+  const good = new Catalog(readable, [...notes.givenUp, ...all.entries.filter(isDamaged)]);
   const choice = all.choose({ owner, history: store.location.history }, Infinity);
   const shown = choice instanceof History ? choice : all.histories.at(-1);
   const problems = all.histories.flatMap((history) => {
@@ -86,7 +88,7 @@ export async function report(store: Store, options: ReportOptions = {}): Promise
 async function inspect(store: Store, results: Results, options: ReportOptions): Promise<Found> {
   for (let isFirst = true; ; isFirst = false) {
     const { entries, notes } = await listAll(store, options.signal);
-    const all = new Catalog(entries);
+    const all = new Catalog(entries, notes.givenUp);
     const hasVanished = options.verify && (await check(store, entries, results, options));
     if (!hasVanished && !(isFirst && all.histories.some((one) => one.missing().length > 0))) return { all, notes };
   }

@@ -1,7 +1,7 @@
 /** An archive as the source of a replay: to a time, to its end, or following. It only reads. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HistoryEnd, Lineage } from "../../model/archive/archiver.ts";
-import { type Asker, Catalog, type Undecided } from "../format/catalog.ts";
+import type { Asker, Catalog, Undecided } from "../format/catalog.ts";
 import type { History } from "../format/history.ts";
 import { FORMAT } from "../format/limits.ts";
 import { apartFrom, originsOf } from "../format/lineage.ts";
@@ -11,7 +11,7 @@ import { StoreError } from "../store/errors.ts";
 import type { Store } from "../store/store.ts";
 import { Follower } from "./follow.ts";
 import { READ } from "./limits.ts";
-import { listEntries } from "./objects.ts";
+import { listCatalog } from "./objects.ts";
 import { Reader } from "./reader.ts";
 
 export interface ArchiveWish {
@@ -88,7 +88,7 @@ async function findHistory(
     throw new SourceError("refused", `${dateOf(time)} is in the future`);
   for (let isFirst = true; ; isFirst = false) {
     const mayArrive = time !== Infinity && Date.now() < time + READ.arrivalMs + (store.location.intervalMs ?? 0);
-    const catalog = new Catalog(await listEntries(store, signal));
+    const catalog = await listCatalog(store, signal);
     const choice =
       name === undefined ? catalog.choose(asker, time) : (catalog.named(name) ?? { refusal: `there is no history ${name}` });
     const history = required(store, choice);

@@ -32,7 +32,10 @@ export class Inventory {
 
   /** without the objects that are known to be damaged */
   get catalog(): Catalog {
-    this.#catalog ??= new Catalog([...this.#entries].filter(([key]) => !this.#damaged.has(key)).map(([, entry]) => entry));
+    if (this.#catalog === undefined) {
+      const readable = [...this.#entries].filter(([key]) => !this.#damaged.has(key)).map(([, entry]) => entry);
+      this.#catalog = new Catalog(readable, [...this.notes.givenUp, ...this.damaged]);
+    }
     return this.#catalog;
   }
 

@@ -59,6 +59,22 @@ async function live(all: Events, retentionMs = 1e12): Promise<{ group: Recorded;
   return { group, moments: moments.set(Infinity, group.data) };
 }
 
+/** Without its last piece, a recording looks like that of an archiver that was killed: a short interruption. */
+async function expectRight(
+  group: Recorded,
+  missingKey: string | undefined,
+  time: number,
+  result: string,
+  data: string,
+): Promise<void> {
+  if (result === data) return;
+  const { entries } = group.history;
+  const piece = entries.filter(isPiece).find((one) => keyOf(one) === missingKey);
+  const isUnnoticed = piece && piece === entries.findLast(({ writer }) => writer === piece.writer);
+  const isInterrupted = isUnnoticed && time > piece.from && time <= piece.from + 5_000;
+  expect(result).toBe(isInterrupted ? await restored(group.store, { time: piece.from }) : data);
+}
+
 describe("with failovers, interruptions, merges and clocks that differ", { timeout: 600_000 }, () => {
   test("every recorded moment restores to the data of that moment", () =>
     fc.assert(
@@ -97,7 +113,7 @@ describe("with failovers, interruptions, merges and clocks that differ", { timeo
         expect([problems, store.objects.has(key)]).toEqual([[], !isMissing]);
         for (const [time, data] of moments)
           if (periods.some(({ from, until }) => from <= time && time <= until))
-            expect(await restored(store, { time })).toBe(data);
+            await expectRight(group, isMissing ? key : undefined, time, await restored(store, { time }), data);
       }),
       SEEDED,
     ));
@@ -108,17 +124,12 @@ describe("with failovers, interruptions, merges and clocks that differ", { timeo
         const { group, moments } = await live(all);
         const { store } = group;
         const key = [...store.objects.keys()][index % store.objects.size] as string;
-        const { entries } = group.history;
-        const piece = entries.filter(isPiece).find((one) => keyOf(one) === key);
-        // Without its last piece, a recording looks like that of an archiver that was killed: a short interruption.
-        const isUnnoticed = isMissing && piece && piece === entries.findLast(({ writer }) => writer === piece.writer);
         if (isMissing) store.objects.delete(key);
         else store.objects.set(key, (store.objects.get(key) as Buffer).subarray(0, -1));
         for (const [time, data] of moments) {
           const result = await restored(store, { time }).catch((error: SourceError) => error);
           if (!(result instanceof SourceError)) {
-            const isInterrupted = isUnnoticed && time > piece.from && time <= piece.from + 5_000;
-            if (result !== data) expect(result).toBe(isInterrupted ? await restored(store, { time: piece.from }) : data);
+            await expectRight(group, isMissing ? key : undefined, time, result, data);
             continue;
           }
           expect(result.problem).toBe("refused");
@@ -202,6 +213,28 @@ describe("a time", () => {
     await expect(at()).rejects.toThrow(`is cut; the last good time is ${dateOf(START + 1_000)}`);
     group.store.objects.delete(key);
     await expect(at()).rejects.toThrow("is missing");
+  });
+
+  test("in the damaged last piece of an archiver is a gap, also after the loss is accepted", async () => {
+    const group = await (await new Recorded().start()).work(1_000);
+    const before = group.now;
+    group.write();
+    group.now += 2_000;
+    await group.stop();
+    const key = keyOf(group.history.end as Piece);
+    group.failOver(1);
+    // After this write the next archiver stores nothing that refers to the piece.
+    group.write();
+    await (await group.start()).work(1_000);
+    const { store } = group;
+    store.objects.set(key, Buffer.from("other"));
+    const gaps = [{ from: before, until: expect.any(Number) }];
+    expect(await report(store, { verify: true })).toMatchObject({ gaps, problems: [expect.stringContaining(key)] });
+    expect(await report(store, { acceptLoss: true })).toMatchObject({ gaps, problems: [] });
+    await expect(restored(store, { time: before + 1_000 })).rejects.toThrow(/has a gap at that time.*last good time/);
+    expect(await restored(store)).toBe(group.data);
+    await group.keepUp();
+    expect(group.history.periods, "as its archiver sees it").toHaveLength(2);
   });
 
   test("after the end is restorable only while the group counts as idle", async () => {
