@@ -81,9 +81,16 @@ export class PlainGroup {
     return group;
   }
 
-  /** All members, as the handlers read them. */
+  /**
+   * All members, as the handlers read them, from a round in which every sentinel answers. A round waits only briefly, and
+   * a sentinel is silent while it writes its configuration to a busy disk.
+   */
   async read(): Promise<MemberFact[]> {
-    return await this.#links.read([1, 2, 3].map((number) => this.#pod(number)));
+    const pods = [1, 2, 3].map((number) => this.#pod(number));
+    return await until("an answer of every sentinel", async () => {
+      const members = await this.#links.read(pods);
+      return members.every(({ sentinel }) => sentinel?.state === "up") && members;
+    });
   }
 
   /** A partial ActContext for calling the handlers' actions. It has only the fields that these tests need. */
