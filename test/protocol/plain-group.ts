@@ -10,6 +10,8 @@ import type { ActContext } from "../../handlers/act/context.ts";
 import { GroupLinks } from "../../handlers/observe/group-links.ts";
 import { SentinelHints } from "../../handlers/observe/sentinel-hints.ts";
 import type { Link } from "../../handlers/redis/link.ts";
+import type { SentinelEvent } from "../../handlers/redis/sentinel-events.ts";
+import { steadyNow } from "../../model/clock.ts";
 import type { MemberFact, Monitored, PodFact, SentinelUp } from "../../model/facts.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings/settings.ts";
@@ -47,13 +49,23 @@ export class PlainGroup {
   readonly #links: GroupLinks;
   /** what the sentinels' events say about a promotion that is under way */
   readonly hints = new SentinelHints();
+  /** the address of the last hint. `hints` drops it when the failover ends, which can be before a test looks */
+  candidateIp: string | undefined;
+  /** how many failovers the sentinels have given up */
+  aborts = 0;
 
   private constructor(folder: string, network: string, binary: ServerBinary, access: Access) {
     this.#folder = folder;
     this.#binary = binary;
     this.#access = access;
     this.#network = network;
-    this.#links = new GroupLinks({ masterName: NAME, wake: () => undefined, onEvent: (event) => this.hints.add(event, NAME) });
+    this.#links = new GroupLinks({ masterName: NAME, wake: () => undefined, onEvent: (event) => this.#note(event) });
+  }
+
+  #note(event: SentinelEvent): void {
+    this.hints.add(event, NAME);
+    this.candidateIp = this.hints.hint(steadyNow())?.address.ip ?? this.candidateIp;
+    if (event.channel.startsWith("-failover-abort")) this.aborts += 1;
   }
 
   /** Starts the group with server 1 as the master. Waits until each sentinel lists its peers and both replicas. */

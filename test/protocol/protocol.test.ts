@@ -45,6 +45,18 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       await group.sentinelLink(member).call(["PUBLISH", "__sentinel__:hello", message.join(",")], 2000);
     }
 
+    /** The member that the sentinels' events name as the candidate, once it is a master. */
+    async function promotedCandidate(members: readonly MemberFact[]): Promise<MemberFact | undefined> {
+      const named = members.find(({ pod }) => pod.ip === group.candidateIp);
+      if (named === undefined) return undefined;
+      // Ignore errors: the promotion closes all connections to the new master, including the test's connection.
+      const role = await group
+        .redisLink(named)
+        .call(["ROLE"])
+        .catch(() => undefined);
+      return Array.isArray(role) && role[0] === "master" ? named : undefined;
+    }
+
     // These tests share one Redis group. They run in this order, and each uses the state that earlier tests left.
     test.sequential("votes: a majority for one epoch; a later candidate for that epoch gets none", async () => {
       const members = await group.read();
@@ -94,9 +106,9 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const [, successor, other] = members;
       if (successor === undefined || other === undefined) throw new Error("no replica");
       const master = addressOf(successor);
-      await group.redisLink(successor).call(["REPLICAOF", "NO", "ONE"]);
+      await group.redisLink(successor).call(["REPLICAOF", "NO", "ONE"], 2000);
       for (const member of members.filter((one) => one !== successor)) {
-        await group.redisLink(member).call(["REPLICAOF", master.ip, String(master.port)]);
+        await group.redisLink(member).call(["REPLICAOF", master.ip, String(master.port)], 2000);
       }
       const agreed = await makeAgree(group.context, members, master, election.epoch, members.length, 3000);
       expect(agreed).toBe(members.length);
@@ -194,28 +206,22 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       // INFO of both replicas after the last change of master.
       for (const member of await group.read())
         await group.sentinelLink(member).call(["SENTINEL", "DEBUG", "info-period", "1000"], 2000);
-      const { sentinel, voters } = await until("its failover", async () => {
+      const { sentinel, voters, candidate } = await until("its failover", async () => {
         const members = await group.read();
         const [first, second, leader] = members;
         if (first === undefined || second === undefined || leader === undefined) throw new Error("no member");
         const epoch = Math.max(group.hints.epochHeard, ...epochs(members)) + 1;
         const action = { kind: "sentinel-failover", sentinel: leader, voters: [first, second], epoch, message: "asked" } as const;
-        return (await sentinelFailover(group.context, action)).outcome === "done" ? action : undefined;
+        const abortsBefore = group.aborts;
+        group.candidateIp = undefined;
+        if ((await sentinelFailover(group.context, action)).outcome !== "done") return undefined;
+        // Sentinel gives up if its INFO of the replicas has become too old since it accepted the command.
+        const promoted = await until("the candidate to be the master", async () =>
+          group.aborts > abortsBefore ? "aborted" : await promotedCandidate(members),
+        );
+        return promoted === "aborted" ? undefined : { ...action, candidate: promoted };
       });
       const members = [...voters, sentinel];
-      const candidate = await until("the candidate to be the master", async () => {
-        const ip = group.hints.hint(Date.now())?.address.ip;
-        const named = members.find(({ pod }) => pod.ip === ip);
-        // Ignore errors: the promotion closes all connections to the new master, including the test's connection.
-        const role =
-          named === undefined
-            ? undefined
-            : await group
-                .redisLink(named)
-                .call(["ROLE"])
-                .catch(() => undefined);
-        return Array.isArray(role) && role[0] === "master" ? named : undefined;
-      });
       group.signalSentinel(sentinel, "SIGSTOP");
       const master = addressOf(candidate);
       expect(masters(members), "another master than before").not.toContain(master.ip);
@@ -266,7 +272,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       for (const member of tilted)
         await group
           .redisLink(member)
-          .call(member === tilted[0] ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", master.ip, String(master.port)]);
+          .call(member === tilted[0] ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", master.ip, String(master.port)], 2000);
       expect(await makeAgree(group.context, tilted, master, election.epoch, tilted.length, 3000)).toBe(tilted.length);
     });
 
@@ -277,8 +283,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
         const [first, , last] = members;
         if (first === undefined || last === undefined) throw new Error("no member");
         const link = group.sentinelLink(last);
-        await link.call(["SENTINEL", "REMOVE", NAME]);
-        await link.call(["SENTINEL", "MONITOR", NAME, addressOf(first).ip, String(REDIS_PORT), "2"]);
+        await link.call(["SENTINEL", "REMOVE", NAME], 2000);
+        await link.call(["SENTINEL", "MONITOR", NAME, addressOf(first).ip, String(REDIS_PORT), "2"], 2000);
         // Without a password the redis refuses every request of the sentinel, so the sentinel finds no replica.
         const seen = async () => sentinelOf((await group.read())[2] as MemberFact).master;
         expect((await seen()).replicas).toEqual([]);
@@ -310,7 +316,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const link = group.redisLink(first);
       const before = await inStep();
       // Slow down the full sync by 50 ms for each key, so that the test can observe it.
-      await link.call(["CONFIG", "SET", "rdb-key-save-delay", "50000", "repl-backlog-size", "16384"]);
+      await link.call(["CONFIG", "SET", "rdb-key-save-delay", "50000", "repl-backlog-size", "16384"], 2000);
       const writes = "for i = 1, 40 do redis.call('set', 'big:' .. i, string.rep('x', 50000)) end return 'done'";
       // Force a full sync: disconnect the replicas, then overflow the replication backlog. A replica may reconnect
       // before the overflow, so `bothCopy` repeats these steps if needed.
@@ -345,9 +351,9 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const replid = before[0]?.redis.replid ?? "";
       if (first === undefined || replid === "") throw new Error("no master");
       // Imitate a restart: the boot script (docker/boot/config.sh) makes the server a replica of a dummy address.
-      await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"]);
-      await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"]);
-      await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"]);
+      await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"], 2000);
+      await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"], 2000);
+      await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"], 2000);
       await until("a replica that seems to copy", async () => {
         const now = await replicas();
         // On a busy machine a replica can miss a reading.
