@@ -34,9 +34,10 @@ export async function report(store: Store, options: ReportOptions = {}): Promise
   const { owner, acceptLoss = false, signal } = options;
   const verify = acceptLoss || options.verify === true;
   const results: Results = new Map();
+  const isDamaged = (entry: Entry): boolean => results.get(keyOf(entry)) !== undefined;
   const look = (): Promise<Found> => inspect(store, results, { ...options, verify });
   if (acceptLoss) {
-    const damaged = (await look()).all.entries.map(keyOf).filter((key) => results.get(key) !== undefined);
+    const damaged = (await look()).all.entries.filter(isDamaged).map(keyOf);
     for (const key of damaged) await store.put(damageNote(key), [], signal);
     // Without the damaged objects, others may be missed.
     const { all, notes } = await look();
@@ -44,7 +45,6 @@ export async function report(store: Store, options: ReportOptions = {}): Promise
       if (!notes.accepts(message)) await store.put(missingNote(message), [], signal);
   }
   const { all, notes } = await look();
-  const isDamaged = (entry: Entry): boolean => results.get(keyOf(entry)) !== undefined;
   const readable = all.entries.filter((entry) => !isDamaged(entry));
   const good = new Catalog(readable, [...notes.givenUp, ...all.entries.filter(isDamaged)]);
   const choice = all.choose({ owner, history: store.location.history }, Infinity);

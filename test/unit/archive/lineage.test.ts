@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { Catalog } from "../../../archive/format/catalog.ts";
-import { listEntries } from "../../../archive/read/objects.ts";
+import { listCatalog } from "../../../archive/read/objects.ts";
 import { report } from "../../../archive/read/report.ts";
 import { type ArchiveWish, archiveSource } from "../../../archive/read/source.ts";
 import { storeOrigin } from "../../../archive/record/origin.ts";
@@ -61,7 +60,7 @@ test("a return that was lost before its base does not count", async () => {
   const store = new StoreStandIn();
   const away = await run(store, "away", 1, await run(store, "home", 0));
   await storeOrigin(store, { history: "home", time: START + 2 * HOUR, parent: "away", until: away.history.until, source: "" });
-  const catalog = new Catalog(await listEntries(store));
+  const catalog = await listCatalog(store);
   expect(catalog.shared(catalog.named("home")), "no warning while it stores that base").toBeUndefined();
   expect(await restored(store, { owner: "away" })).toBe(away.data);
   expect(await restored(store, { owner: "home" })).toBe(away.data);
