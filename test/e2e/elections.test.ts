@@ -134,13 +134,18 @@ test(
       );
     });
 
-    await configure("repl-diskless-sync-delay", "0");
-    await expectKeysOnEveryPod(group);
+    await waitUntil("the master to take writes again", WHOLE_MS, async () =>
+      expect(await group.client.command(await group.at(ip), "SET", "after", "the partition")).toBe("OK"),
+    );
     expect((await group.master()).name).toBe(name);
     expect((await guardLines(group, name)).join("\n")).toContain("makes this master a replica");
     for (const pod of replicas) {
       const log = await k8s.kubectl(["-n", space.namespace, "logs", pod, "-c", "redis"]);
       expect(log.stdout, `${pod} has never been a master`).not.toContain("MASTER MODE enabled");
     }
+
+    // This comes last. A replica that has finished its full sync may replace a master that the sentinels do not reach yet.
+    await configure("repl-diskless-sync-delay", "0");
+    await expectKeysOnEveryPod(group);
   },
 );
