@@ -15,6 +15,8 @@ import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { type Access, NAME, PlainGroup, sentinelOf } from "./plain-group.ts";
 
 const MAJORITY = 2;
+/** How long the tests wait for a reply. A server is silent while it writes its configuration to a busy disk. */
+const REPLY_MS = 2000;
 const RIVAL = "f".repeat(40);
 const ACCESS: readonly Access[] = ["passwords", "acl"];
 
@@ -36,13 +38,13 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const { ip, port } = about ?? sentinelOf(member).master.address;
       const reply = await group
         .sentinelLink(member)
-        .call(["SENTINEL", "IS-MASTER-DOWN-BY-ADDR", ip, String(port), String(epoch), candidate], 2000);
+        .call(["SENTINEL", "IS-MASTER-DOWN-BY-ADDR", ip, String(port), String(epoch), candidate], REPLY_MS);
       if (!Array.isArray(reply)) throw new Error(`not a ballot: ${reply}`);
       return [String(reply[1]), Number(reply[2])];
     }
 
     async function publish(member: MemberFact, message: readonly (string | number)[]): Promise<void> {
-      await group.sentinelLink(member).call(["PUBLISH", "__sentinel__:hello", message.join(",")], 2000);
+      await group.sentinelLink(member).call(["PUBLISH", "__sentinel__:hello", message.join(",")], REPLY_MS);
     }
 
     /** The member that the sentinels' events name as the candidate, once it is a master. */
@@ -106,9 +108,9 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const [, successor, other] = members;
       if (successor === undefined || other === undefined) throw new Error("no replica");
       const master = addressOf(successor);
-      await group.redisLink(successor).call(["REPLICAOF", "NO", "ONE"], 2000);
+      await group.redisLink(successor).call(["REPLICAOF", "NO", "ONE"], REPLY_MS);
       for (const member of members.filter((one) => one !== successor)) {
-        await group.redisLink(member).call(["REPLICAOF", master.ip, String(master.port)], 2000);
+        await group.redisLink(member).call(["REPLICAOF", master.ip, String(master.port)], REPLY_MS);
       }
       const agreed = await makeAgree(group.context, members, master, election.epoch, members.length, 3000);
       expect(agreed).toBe(members.length);
@@ -126,7 +128,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
         );
       }
       const quorum = await Promise.all(
-        after.map(async (member) => String(await group.sentinelLink(member).call(["SENTINEL", "CKQUORUM", NAME], 2000))),
+        after.map(async (member) => String(await group.sentinelLink(member).call(["SENTINEL", "CKQUORUM", NAME], REPLY_MS))),
       );
       expect(quorum.every((one) => one.startsWith("OK 3"))).toBe(true);
     });
@@ -155,7 +157,9 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const after = await group.read();
       expect(masters(after)).toEqual(masters(members));
       expect(epochs(after)).toEqual(epochs(members));
-      await expect(group.sentinelLink(first).call(["SENTINEL", "MASTER", "other.group"], 2000)).rejects.toThrow("No such master");
+      await expect(group.sentinelLink(first).call(["SENTINEL", "MASTER", "other.group"], REPLY_MS)).rejects.toThrow(
+        "No such master",
+      );
     });
 
     test.sequential("hello: the receiver adds an unknown sender as a peer, so the handlers always name a peer from the receiver's list", async () => {
@@ -170,7 +174,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       expect(await ids()).toContain(RIVAL);
       // Remove the fake peer with RESET, as redis-ha does for dead peers. RESET removes all peers, but the running
       // peers return with their next hello message.
-      await group.sentinelLink(first).call(["SENTINEL", "RESET", NAME], 2000);
+      await group.sentinelLink(first).call(["SENTINEL", "RESET", NAME], REPLY_MS);
       await until("the peers again", async () => (await ids()).length === 2, 10_000);
       expect(await ids()).not.toContain(RIVAL);
     });
@@ -185,7 +189,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const command = ["SENTINEL", "FAILOVER", NAME];
       await until(
         "its failover",
-        async () => (await group.sentinelLink(leader).call(command, 2000).catch(String)) === "OK",
+        async () => (await group.sentinelLink(leader).call(command, REPLY_MS).catch(String)) === "OK",
         15_000,
       );
       const election = await winVotes(group.context, members, MAJORITY, Math.max(...epochs(members)) + 1);
@@ -205,7 +209,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       // Make the sentinels send INFO more often, as the handlers do. Sentinel answers NOGOODSLAVE until it has read
       // INFO of both replicas after the last change of master.
       for (const member of await group.read())
-        await group.sentinelLink(member).call(["SENTINEL", "DEBUG", "info-period", "1000"], 2000);
+        await group.sentinelLink(member).call(["SENTINEL", "DEBUG", "info-period", "1000"], REPLY_MS);
       const { sentinel, voters, candidate } = await until("its failover", async () => {
         const members = await group.read();
         const [first, second, leader] = members;
@@ -272,7 +276,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       for (const member of tilted)
         await group
           .redisLink(member)
-          .call(member === tilted[0] ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", master.ip, String(master.port)], 2000);
+          .call(member === tilted[0] ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", master.ip, String(master.port)], REPLY_MS);
       expect(await makeAgree(group.context, tilted, master, election.epoch, tilted.length, 3000)).toBe(tilted.length);
     });
 
@@ -283,8 +287,8 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
         const [first, , last] = members;
         if (first === undefined || last === undefined) throw new Error("no member");
         const link = group.sentinelLink(last);
-        await link.call(["SENTINEL", "REMOVE", NAME], 2000);
-        await link.call(["SENTINEL", "MONITOR", NAME, addressOf(first).ip, String(REDIS_PORT), "2"], 2000);
+        await link.call(["SENTINEL", "REMOVE", NAME], REPLY_MS);
+        await link.call(["SENTINEL", "MONITOR", NAME, addressOf(first).ip, String(REDIS_PORT), "2"], REPLY_MS);
         // Without a password the redis refuses every request of the sentinel, so the sentinel finds no replica.
         const seen = async () => sentinelOf((await group.read())[2] as MemberFact).master;
         expect((await seen()).replicas).toEqual([]);
@@ -316,7 +320,7 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const link = group.redisLink(first);
       const before = await inStep();
       // Slow down the full sync by 50 ms for each key, so that the test can observe it.
-      await link.call(["CONFIG", "SET", "rdb-key-save-delay", "50000", "repl-backlog-size", "16384"], 2000);
+      await link.call(["CONFIG", "SET", "rdb-key-save-delay", "50000", "repl-backlog-size", "16384"], REPLY_MS);
       const writes = "for i = 1, 40 do redis.call('set', 'big:' .. i, string.rep('x', 50000)) end return 'done'";
       // Force a full sync: disconnect the replicas, then overflow the replication backlog. A replica may reconnect
       // before the overflow, so `bothCopy` repeats these steps if needed.
@@ -351,9 +355,9 @@ describe.concurrent.each(SUPPORTED.flatMap((version) => ACCESS.map((access) => (
       const replid = before[0]?.redis.replid ?? "";
       if (first === undefined || replid === "") throw new Error("no master");
       // Imitate a restart: the boot script (docker/boot/config.sh) makes the server a replica of a dummy address.
-      await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"], 2000);
-      await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"], 2000);
-      await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"], 2000);
+      await group.redisLink(first).call(["CONFIG", "SET", "replica-serve-stale-data", "no"], REPLY_MS);
+      await group.redisLink(first).call(["REPLICAOF", "127.0.0.1", "1"], REPLY_MS);
+      await group.redisLink(first).call(["CLIENT", "KILL", "TYPE", "replica"], REPLY_MS);
       await until("a replica that seems to copy", async () => {
         const now = await replicas();
         // On a busy machine a replica can miss a reading.
