@@ -24,8 +24,6 @@ function listingOf(listed: readonly Listed[]): Listing {
 /** How many requests a listing of so many objects takes. */
 export const pagesOf = (objects: number): number => Math.max(1, Math.ceil(objects / STORE.pageSize));
 
-export const listEntries = async (store: Store, signal?: AbortSignal): Promise<Entry[]> => (await listAll(store, signal)).entries;
-
 export async function listAll(store: Store, signal?: AbortSignal): Promise<Listing> {
   const listed = await store.list("v", signal);
   if (listed.some(({ key }) => isLaterVersion(key)))

@@ -6,13 +6,12 @@ import { buffer } from "node:stream/consumers";
 import { afterAll, describe, test } from "vitest";
 import { EMPTY_OBJECT_BYTES } from "../../archive/format/blocks.ts";
 import { type Entry, keyOf, prefixOf } from "../../archive/format/names.ts";
-import { listEntries } from "../../archive/read/objects.ts";
 import { report } from "../../archive/read/report.ts";
 import { archiveSource } from "../../archive/read/source.ts";
 import { RECORD } from "../../archive/record/limits.ts";
 import { openStore, type Store } from "../../archive/store/store.ts";
 import { pause } from "../boot/wait.ts";
-import { Archived, forwardTo, listen, seen, stored } from "./lib/archived.ts";
+import { Archived, forwardTo, listEntries, listen, seen, stored } from "./lib/archived.ts";
 import { ALL_VERSIONS, type Server, THOROUGH } from "./lib/redis.ts";
 import { STORE_KINDS, type StoreServer, startStore } from "./lib/stores.ts";
 

@@ -6,12 +6,11 @@ import { dirname, join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { afterAll, expect, test } from "vitest";
 import { keyOf } from "../../archive/format/names.ts";
-import { listEntries } from "../../archive/read/objects.ts";
 import { openStore } from "../../archive/store/store.ts";
 import { EXIT } from "../../cli/exit.ts";
 import { formatLocation } from "../../model/settings/archive-settings.ts";
 import { bundle } from "../../scripts/bundle.ts";
-import { Archived, seen, stored } from "./lib/archived.ts";
+import { Archived, listEntries, seen, stored } from "./lib/archived.ts";
 import { programOf } from "./lib/redis.ts";
 import { startStore } from "./lib/stores.ts";
 

@@ -1,11 +1,14 @@
 /** Real servers with recorders and players in the test's own process, so that a test can shorten their limits. */
+
 import { once } from "node:events";
 import { createServer as httpServer, type RequestListener, request } from "node:http";
 import { createServer as httpsServer, type ServerOptions } from "node:https";
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import type { Entry } from "../../../archive/format/names.ts";
 import { Feed } from "../../../archive/play/feed.ts";
 import { Player } from "../../../archive/play/player.ts";
 import { requestsOf } from "../../../archive/play/requests.ts";
+import { listAll } from "../../../archive/read/objects.ts";
 import { type ArchiveWish, archiveSource } from "../../../archive/read/source.ts";
 import { Recorder, type RecorderOptions } from "../../../archive/record/recorder.ts";
 import type { Store } from "../../../archive/store/store.ts";
@@ -118,3 +121,5 @@ export const forwardTo =
     );
     asked.pipe(onward.on("error", () => answer.destroy()));
   };
+
+export const listEntries = async (store: Store): Promise<Entry[]> => (await listAll(store)).entries;
