@@ -1,6 +1,5 @@
 # The quickstart with redis_exporter beside each server (docs/monitoring.md).
-# The annotation redis-ha.io/exporter is the shorter way. Let only Prometheus reach port 9121: in this version, the
-# endpoint /scrape gives keys and the password to any caller.
+# The annotation redis-ha.io/exporter is the shorter way.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -25,11 +24,14 @@ spec:
             - containerPort: 6379
         # It has no readiness probe, because a failed exporter must not take the master out of its Service.
         - name: exporter
-          image: docker.io/oliver006/redis_exporter:v1.45.0
+          image: docker.io/oliver006/redis_exporter:v1.88.0
           imagePullPolicy: IfNotPresent
           env:
             - name: REDIS_ADDR
               value: redis://127.0.0.1:6379
+            # With /scrape, any caller could read keys, or make the exporter send the password to another server.
+            - name: REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT
+              value: "true"
             - name: REDIS_PASSWORD
               valueFrom:
                 secretKeyRef:

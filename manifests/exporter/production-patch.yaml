@@ -1,7 +1,6 @@
 # Adds redis_exporter to manifests/examples/production.yaml, which has TLS and meets Pod Security `restricted`
 # (docs/monitoring.md).
-# The annotation redis-ha.io/exporter is the shorter way. Let only Prometheus reach port 9121: in this version, the
-# endpoint /scrape gives keys and the password to any caller.
+# The annotation redis-ha.io/exporter is the shorter way.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -14,13 +13,16 @@ spec:
         - name: redis
         # It has no readiness probe, because a failed exporter must not take the master out of its Service.
         - name: exporter
-          image: docker.io/oliver006/redis_exporter:v1.45.0
+          image: docker.io/oliver006/redis_exporter:v1.88.0
           imagePullPolicy: IfNotPresent
           env:
             - name: REDIS_ADDR
               value: rediss://127.0.0.1:6379
             # The certificate names the Service, and this connection never leaves the pod.
             - name: REDIS_EXPORTER_SKIP_TLS_VERIFICATION
+              value: "true"
+            # With /scrape, any caller could read keys, or make the exporter send the password to another server.
+            - name: REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT
               value: "true"
             - name: REDIS_PASSWORD
               valueFrom:

@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseDocument } from "yaml";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import type { GroupStatus, StatusAnswer } from "../../model/status/status.ts";
 import { wordOf } from "../../page/model/words.ts";
 import { load } from "../../scripts/cluster/cluster.ts";
-import { EXPORTER_IMAGE } from "../../scripts/cluster/images/exporter.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
 import { connectK8s, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { quickstartWith } from "../../scripts/driver/lost-namespace.ts";
@@ -258,7 +258,7 @@ test("planned: an adoption, a roll-out, a drain and the way back page nobody", R
 });
 
 test("exporter: the recipe gives the metrics of each server, and the dashboard's queries work", ROW, async () => {
-  await load([EXPORTER_IMAGE], { name: ownCluster() });
+  await load([EXPORTER.image], { name: ownCluster() });
   const scene = await ownScene(async () => readFileSync(join(PROJECT, "manifests/exporter/group.yaml"), "utf8"));
   await untilHealthy(scene);
   const of = `namespace="${scene.namespace}",group="cache"`;

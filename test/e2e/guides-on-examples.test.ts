@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect } from "vitest";
+import { EXPORTER } from "../../model/settings/exporter.ts";
 import { load } from "../../scripts/cluster/cluster.ts";
-import { EXPORTER_IMAGE } from "../../scripts/cluster/images/exporter.ts";
 import { connectK8s, type K8s, PROJECT } from "../../scripts/driver/k8s.ts";
 import { startStore } from "../../scripts/driver/store.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
@@ -33,7 +33,7 @@ interface Running {
 const started = new Map<Example, Running>();
 
 async function productionWithExporter(k8s: K8s, namespace: string): Promise<string> {
-  await Promise.all([startStore(ownCluster()), load([EXPORTER_IMAGE], { name: ownCluster() })]);
+  await Promise.all([startStore(ownCluster()), load([EXPORTER.image], { name: ownCluster() })]);
   const [service, input = ""] = (await prepareProduction(k8s, namespace, "cache")).split("\n---\n");
   const patch = renamed(read("manifests/exporter/production-patch.yaml"), "cache");
   const { stdout } = await k8s.kubectl(["patch", "--local", "-f", "-", "-o", "yaml", "-p", patch], { input });

@@ -7,7 +7,7 @@ import { monitoringProgram } from "../build/monitoring.ts";
 import { run } from "../process.ts";
 import { writeArchive } from "./archive.ts";
 
-/** The image in manifests/exporter. */
+/** Another version than the default, for the test in which a user chooses the image. */
 export const EXPORTER_IMAGE = "docker.io/oliver006/redis_exporter:v1.45.0";
 
 const CONFIG = { Entrypoint: ["/redis_exporter"], User: "59000:59000" };
