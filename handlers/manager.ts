@@ -63,7 +63,6 @@ export interface HandlersOptions {
   readonly forbidden?: ReadonlySet<string>;
   /** whether crowded pods are evicted; otherwise they are only reported */
   readonly rebalance?: boolean;
-  readonly onReady?: () => void;
 }
 
 export interface Handlers {
@@ -322,7 +321,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     podsOf: watches.indexes.podsOf,
   });
   metrics.handlersRunning.set(1);
-  options.onReady?.();
 
   const housekeeping = setInterval(() => {
     const states = new Map<string, number>();

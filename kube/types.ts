@@ -27,7 +27,6 @@ export type Lease = Raw<k8s.V1Lease>;
 export type DaemonSet = Raw<k8s.V1DaemonSet>;
 export type Deployment = Raw<k8s.V1Deployment>;
 export type StatefulSet = Raw<k8s.V1StatefulSet>;
-export type ReplicaSet = Raw<k8s.V1ReplicaSet>;
 export type PersistentVolumeClaim = Raw<k8s.V1PersistentVolumeClaim>;
 export type StorageClass = Raw<k8s.V1StorageClass>;
 export type PersistentVolume = Raw<k8s.V1PersistentVolume>;

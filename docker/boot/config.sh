@@ -129,8 +129,6 @@ boot_report() {
   setting maxmemory
   [ -z "$value" ] || printf ' maxmemory=%s' "$value"
   [ -z "${own_backlog:-}" ] || printf ' backlog=%s' "$own_backlog"
-  setting replica-lazy-flush
-  [ -n "$value" ] || printf ' lazy-flush=yes'
   [ ! -e "$folder/repaired" ] || printf ' repaired=yes'
   outside_volume_field
   configuration_fields

@@ -21,7 +21,6 @@ const OTHER_LINES = new RegExp(`(?!(${FIELDS.join("|")}):)`, "y");
 /** The maximum length of a value, in characters. A replication ID has 40, and an IP address has at most 45. */
 const MAX_LENGTH = 64;
 
-export type ReplicationField = (typeof FIELDS)[number];
 export type Replication = ReadonlyMap<string, string>;
 
 /**

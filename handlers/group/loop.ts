@@ -30,7 +30,7 @@ import { Rounds } from "./rounds.ts";
 import type { GroupOptions, GroupView } from "./source.ts";
 import { UserKeeper } from "./user-keeper.ts";
 
-export type { GroupOptions, GroupSource, GroupView } from "./source.ts";
+export type { GroupOptions, GroupView } from "./source.ts";
 
 /**
  * The pause between rounds while Sentinel promotes a replica. Sentinel reports the new role late, so redis-ha polls.

@@ -45,8 +45,6 @@ export interface BootReport {
   readonly repaired?: true;
   /** the server has started empty, because a full copy was to replace the data of its files (handlers/model/deferred-load.ts) */
   readonly deferred?: true;
-  /** the boot script has switched replica-lazy-flush on, because the user has not set it */
-  readonly lazyFlush?: true;
   /** the data folder, if the pod mounts a PVC and the folder is not on it. Its files then end with the pod */
   readonly outsideVolume?: string;
 }
@@ -100,7 +98,6 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
-    ...(field.get("lazy-flush") === "yes" && { lazyFlush: true }),
     ...(field.has("outside-volume") && { outsideVolume: (field.get("outside-volume") ?? "").slice(0, MAX_FOLDER_LENGTH) }),
   };
 }

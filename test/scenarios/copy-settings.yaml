@@ -65,13 +65,3 @@ a larger backlog gives way to a small maxmemory:
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: [set on b as on a repl-backlog-size=1048576]
-
-a new pod keeps its lazy flush beside a master of an earlier release:
-  rounds:
-    - redis:
-        a: master 1000 set=replica-lazy-flush=no
-        b: replica a 1000 set=replica-lazy-flush=yes lazy-flush
-        c: replica a 1000 set=replica-lazy-flush=yes
-      sentinels: { a: a 7, b: a 7, c: a 7 }
-      service: { selects: a, record: a epoch 7 }
-      plan: [set on c as on a replica-lazy-flush=no]

@@ -112,7 +112,6 @@ export function redisOf(
           ...(words.has("aof-used") && { isAofUsed: true }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
-          ...(words.has("lazy-flush") && { lazyFlush: true }),
         },
     linkDownMs: down ?? (noMaster ? Number.MAX_SAFE_INTEGER : 0),
   };

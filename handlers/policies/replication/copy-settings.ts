@@ -28,9 +28,7 @@ export const copySettings: Policy = ({ facts, found, memory }) => {
   const wanted = { ...found.redis.settings, ...toPutBack(found.redis, tuning) };
   const isBacklogTuned = isTuned(BACKLOG, found.redis, tuning);
   const actions = replicas.flatMap(({ member, redis }): Action[] => {
-    const changed = differences(wanted, redis.settings, isBacklogTuned)
-      .filter(([name]) => !hasOtherDefault(name, redis, found.redis))
-      .slice(0, MAX.settings);
+    const changed = differences(wanted, redis.settings, isBacklogTuned).slice(0, MAX.settings);
     return changed.length === 0 ? [] : [{ kind: "copy-settings", from, member, settings: Object.fromEntries(changed) }];
   });
   const passwords = HIDDEN_SETTINGS.filter(
@@ -55,10 +53,6 @@ function startedAlike(one: RedisUp, other: RedisUp): boolean {
   const configuration = one.report?.configuration;
   return configuration !== undefined && configuration === other.report?.configuration && one.version === other.version;
 }
-
-/** A pod that an earlier release injected does not flush lazily. That is no user's choice either. */
-const hasOtherDefault = (name: string, one: RedisUp, other: RedisUp): boolean =>
-  /^(replica|slave)-lazy-flush$/.test(name) && one.report?.lazyFlush !== other.report?.lazyFlush;
 
 type Settings = RedisUp["settings"];
 
