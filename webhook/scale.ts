@@ -69,7 +69,7 @@ function errorsOf(stored: JsonObject, workload: WorkloadFacts, replicas: number,
   const wait = ADVICE.watchRollOut(workloadNamed(context.namespace, workload)).text;
   if (replicas > 0 && replicas < podsForCopy(workload))
     return [
-      `spec.replicas: Kubernetes would replace the pod with the data before it is copied. Scale again after: ${wait}. To undo the annotation instead, see docs/adoption.md, "Limits"`,
+      `spec.replicas: Kubernetes would replace the pod with the data before it is copied. Scale again after: ${wait}. To undo the annotation instead, see docs/adoption.md, "Rollback"`,
     ];
   if (replicas <= Math.max(1, workload.replicas)) return [];
   const scaled = { ...stored, spec: { ...asObject(field(stored, "spec")), replicas } };
