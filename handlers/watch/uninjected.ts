@@ -38,6 +38,8 @@ export interface UninjectedOptions {
 const METADATA = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 const PAGE = 100;
 const EVERY_MS = 30_000;
+/** A long list costs the API server more, so it is read less often: every 5 minutes from 2,000 pods on. */
+const PAUSE = { msForEachPod: 150, maxMs: 300_000 } as const;
 /** How often to repeat the report about a pod. The API server deletes an Event after an hour. */
 const AGAIN_MS = 1_800_000;
 /** How long to wait while the workloads are looked up. */
@@ -71,12 +73,27 @@ export function uninjectedMessage(pod: Pick<Pod, "metadata">): string {
   ].join(" ");
 }
 
+interface Check {
+  /** how many pods the API server has listed */
+  readonly listed: number;
+  readonly uninjected: number;
+  readonly tookMs: number;
+}
+
+/** The pause before the next check, in ms. Pure. */
+export function pauseAfter({ listed, uninjected, tookMs }: Check, leastMs: number = EVERY_MS): number {
+  // The alert should end soon after a person has replaced the pods.
+  const forSizeMs = uninjected > 0 ? 0 : Math.min(listed * PAUSE.msForEachPod, PAUSE.maxMs);
+  // Even in a very large cluster, the checks take at most 5 % of the time.
+  return Math.max(leastMs, forSizeMs, 20 * tookMs);
+}
+
 /**
  * Regularly looks for uninjected pods while this replica of the handlers is the leader. stop() resolves when the last
  * check has ended.
  */
 export function watchUninjected(options: UninjectedOptions): { stop(): Promise<void> } {
-  const { kube, metrics, log, leading } = options;
+  const { metrics, log, leading } = options;
   const everyMs = options.everyMs ?? EVERY_MS;
   const stopping = new AbortController();
   const pause = (ms: number): Promise<unknown> =>
@@ -84,21 +101,25 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
   /** when each pod was last reported, by UID */
   const reported = new Map<string, number>();
 
-  /** Lists and reports the uninjected pods. Returns how long the listing took, in ms. */
-  async function round(): Promise<number> {
+  /** Lists and reports the uninjected pods. */
+  async function round(): Promise<Check> {
     const startedAt = performance.now();
     const due: Pod[] = [];
     const uids = new Set<string>();
-    for await (const pod of listUninjected(kube, options.namespace, stopping.signal)) {
+    let listed = 0;
+    const countPod = (): void => {
+      listed += 1;
+    };
+    for await (const pod of listUninjected(options, stopping.signal, countPod)) {
       uids.add(uidOf(pod));
       const isDue = startedAt - (reported.get(uidOf(pod)) ?? Number.NEGATIVE_INFINITY) > AGAIN_MS;
       if (isDue && due.length < MAX_REPORTS) due.push(pod);
     }
     metrics.uninjectedPods.set(uids.size);
     const now = performance.now();
-    const tookMs = now - startedAt;
+    const check = { listed, uninjected: uids.size, tookMs: now - startedAt };
     for (const uid of reported.keys()) if (!uids.has(uid)) reported.delete(uid);
-    if (due.length === 0) return tookMs;
+    if (due.length === 0) return check;
     options.workloads.of(due);
     await pause(LOOKUP_MS);
     for (const pod of due) {
@@ -106,7 +127,7 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
       reported.set(uidOf(pod), now);
       report(options, pod);
     }
-    return tookMs;
+    return check;
   }
 
   async function run(): Promise<void> {
@@ -116,12 +137,11 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
         await pause(Math.min(everyMs, 2000));
         continue;
       }
-      const tookMs = await round().catch((error: unknown) => {
+      const check = await round().catch((error: unknown) => {
         log.warn({ err: error }, "the pods that the webhook did not inject could not be listed");
-        return 0;
+        return undefined;
       });
-      // Check less often in a very large cluster, so that the checks take at most 5 % of the time.
-      await pause(Math.max(everyMs, 20 * tookMs));
+      await pause(check === undefined ? everyMs : pauseAfter(check, everyMs));
     }
   }
 
@@ -134,10 +154,15 @@ export function watchUninjected(options: UninjectedOptions): { stop(): Promise<v
   };
 }
 
-async function* listUninjected(kube: Kube, namespace: string | undefined, signal: AbortSignal): AsyncGenerator<Pod> {
+async function* listUninjected(
+  { kube, namespace }: UninjectedOptions,
+  signal: AbortSignal,
+  countPod: () => void,
+): AsyncGenerator<Pod> {
   const query = { labelSelector: `!${LABEL.instance}`, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };
   const found: Pod[] = [];
   const visit = (pod: Pod): void => {
+    countPod();
     found.push(...findUninjected([pod]).map(forReport));
   };
   for await (const _ of pagesOf(kube, PATH.pods(namespace), PAGE, { query, accept: METADATA, signal }, visit))

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { findUninjected, uninjectedMessage, watchUninjected } from "../../../handlers/watch/uninjected.ts";
+import { findUninjected, pauseAfter, uninjectedMessage, watchUninjected } from "../../../handlers/watch/uninjected.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { silentLog } from "../../../report/log.ts";
@@ -34,6 +34,16 @@ describe("pods that were not injected", () => {
     expect(uninjectedMessage(long).length).toBeLessThan(1024);
     expect(uninjectedMessage(pod("alone", { annotations: asks }))).toContain("delete the pod and create it again");
   });
+});
+
+test.for([
+  ["a small cluster", { listed: 50, uninjected: 0, tookMs: 20 }, 30],
+  ["2,000 pods", { listed: 2000, uninjected: 0, tookMs: 500 }, 300],
+  ["2,000 pods, of which one was missed", { listed: 2000, uninjected: 1, tookMs: 500 }, 30],
+  ["20,000 pods", { listed: 20_000, uninjected: 0, tookMs: 5000 }, 300],
+  ["a list that takes 20 s", { listed: 20_000, uninjected: 1, tookMs: 20_000 }, 400],
+] as const)("the pause after a check of %s", ([, check, seconds]) => {
+  expect(pauseAfter(check)).toBe(1000 * seconds);
 });
 
 describe("watchUninjected", () => {
