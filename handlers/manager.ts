@@ -22,7 +22,7 @@ import { groupSource, podReader } from "./group/group-source.ts";
 import { Group, type GroupView } from "./group/loop.ts";
 import { NamespaceBudgets } from "./limits/namespace-budgets.ts";
 import { Schedule } from "./limits/schedule.ts";
-import { lookUpStuckApplications } from "./lookups/argo-applications.ts";
+import { lookUpArgoCd } from "./lookups/argo-applications.ts";
 import { DeletedGroups } from "./lookups/deleted-groups.ts";
 import { Placement } from "./lookups/placement.ts";
 import { untilNoCompetingPods } from "./other-handlers.ts";
@@ -210,7 +210,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const cached = secrets && withSecretCache(kube, secrets, term, (namespace) => namespaceBudgets.secrets.isComplete(namespace));
   const placement = new Placement(options);
   const forGroups = { kube: cached ?? kube, schedule, reporter, metrics, log, placement, forbidden: options.forbidden };
-  const stuckApplications = lookUpStuckApplications(kube, log, inNamespace);
+  const argoCd = lookUpArgoCd(kube, log, inNamespace);
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
   const watched = { pods, services, slices, proxies, disruptionBudgets, policies, nodes, secrets };
@@ -258,7 +258,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         group,
         source,
         failedCreate,
-        stuckApplications,
+        argoCd,
         pools,
         ...shared,
         handlersNamespace: options.namespace,

@@ -8,7 +8,6 @@ import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { FailedCreate } from "../../model/status/causes.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
-import type { ArgoApplication } from "../../model/workloads/argo-cd.ts";
 import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
@@ -18,6 +17,7 @@ import type { CpuBudget } from "../limits/cpu-budget.ts";
 import type { OutputBudget } from "../limits/output-budget.ts";
 import type { ReplyMemory } from "../limits/reply-memory.ts";
 import type { Schedule } from "../limits/schedule.ts";
+import type { ArgoCd } from "../lookups/argo-applications.ts";
 import type { BudgetFacts } from "../owned/disruption-budget.ts";
 import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Pools } from "../pool/pools.ts";
@@ -94,8 +94,7 @@ export interface GroupOptions {
   readonly pools?: Pools;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
-  /** the Applications of Argo CD that stay OutOfSync although a sync has succeeded */
-  readonly stuckApplications?: (wallTime: number) => readonly ArgoApplication[];
+  readonly argoCd?: ArgoCd;
   /** absent: the places of the pods are not judged */
   readonly placement?: { of(namespace: string, memory: SpreadMemory | undefined): PlacementFacts } | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */

@@ -33,29 +33,36 @@ interface SyncHistory {
   selfHeals: number;
 }
 
-/** One lookup for all groups. */
-export function lookUpStuckApplications(
-  kube: Kube,
-  log: Logger,
-  namespace: string | undefined,
-): (wallTime: number) => readonly ArgoApplication[] {
-  const lookup = new Lookup<ArgoApplication[]>("the Events of Argo CD", log);
-  return (wallTime) => {
-    const read = (): Promise<ArgoApplication[]> => readStuckApplications(kube, namespace, wallTime);
-    const need = { occasion: "always", maxAgeMs: LOOKUP_MS.argoApplications, isDelayed: true, read };
-    return ifRead(lookup.of(need)) ?? [];
+/** All groups share these answers. Nothing is read while no group asks. */
+export interface ArgoCd {
+  readonly mayBeInstalled: (at: number) => Promise<boolean>;
+  /** Costly: to select some Events, the API server reads all from etcd. */
+  readonly stuckApplications: (wallTime: number) => readonly ArgoApplication[];
+}
+
+export function lookUpArgoCd(kube: Kube, log: Logger, namespace: string | undefined): ArgoCd {
+  const events = new Lookup<ArgoApplication[]>("the Events of Argo CD", log);
+  let installed: { readonly askedAt: number; readonly answer: Promise<boolean> } | undefined;
+  return {
+    mayBeInstalled: (at) => {
+      if (installed === undefined || at - installed.askedAt >= LOOKUP_MS.argoApplications)
+        installed = { askedAt: at, answer: mayHaveArgoCd(kube) };
+      return installed.answer;
+    },
+    stuckApplications: (wallTime) => {
+      const read = (): Promise<ArgoApplication[]> => readStuckApplications(kube, namespace, wallTime);
+      return ifRead(events.of({ occasion: "always", maxAgeMs: LOOKUP_MS.argoApplications, read })) ?? [];
+    },
   };
 }
 
 export async function readStuckApplications(kube: Kube, namespace: string | undefined, now: number): Promise<ArgoApplication[]> {
-  if (!(await mayHaveArgoCd(kube))) return [];
   const histories = new Map<string, SyncHistory>();
   const options = { query: { fieldSelector: ARGO_EVENTS } };
   for await (const _ of pagesOf<CoreEvent>(kube, PATH.events(namespace), MAX.page, options, (event) => add(histories, event)));
   return [...histories.values()].filter((history) => isStuck(history, now)).map(({ application }) => application);
 }
 
-/** To select some Events, the API server reads all from etcd. A cluster without Argo CD must not pay for that. */
 async function mayHaveArgoCd(kube: Kube): Promise<boolean> {
   try {
     await kube.get(ARGO_API);

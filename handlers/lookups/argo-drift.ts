@@ -1,4 +1,4 @@
-/** Reads whether redis-ha overrides a manifest of an Application that stays OutOfSync. Without one, it reads nothing. */
+/** Reads whether redis-ha overrides a manifest of Argo CD, and only then whether that Application stays OutOfSync. */
 import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
@@ -14,32 +14,39 @@ import { findWorkload } from "./workloads.ts";
 /** A tenant can give a group any number of workloads and Services. */
 const MAX_OF_A_KIND = 5;
 
-interface Options extends Pick<GroupOptions, "kube" | "group" | "log" | "stuckApplications"> {
+interface Options extends Pick<GroupOptions, "kube" | "group" | "log" | "argoCd"> {
   readonly source: Pick<GroupSource, "involved" | "services">;
 }
 
 interface Tracked extends ArgoTracking {
   /** such as `Deployment cache` */
   readonly object: string;
+  /** it is not known yet which fields stay overridden */
+  readonly isChanging?: boolean;
 }
 
 export function lookUpArgoDrift(
   options: Options,
 ): (facts: Pick<GroupFacts, "leading" | "at" | "wallTime">) => ArgoDrift | undefined {
   const lookup = new Lookup<Tracked[]>("the objects that Argo CD tracks", options.log);
-  const read = async (): Promise<Tracked[]> => [...(await readWorkloads(options)), ...(await readServices(options))];
-  let tracked: readonly Tracked[] = [];
+  let tracked: readonly Tracked[] | undefined;
   let since: number | undefined;
   return ({ leading, at, wallTime }) => {
-    const stuck = (leading ? options.stuckApplications?.(wallTime) : undefined) ?? [];
-    const own = stuck.filter((application) => tracked.some((one) => tracks(application, one)));
-    const maxAgeMs = own.length > 0 ? LOOKUP_MS.argoApplications : LOOKUP_MS.argoBystander;
-    // A new group learns its Deployment only after some rounds, and must then read again.
-    const need = stuck.length === 0 ? undefined : { occasion: String(options.source.involved().length), maxAgeMs, read };
-    tracked = ifRead(lookup.of(need)) ?? [];
-    const drifts = own.map((application) => ({
+    const isSettled = tracked?.every((one) => one.isChanging !== true && !isOverridden(one)) === true;
+    const need = {
+      // A group learns its Deployment only after some rounds, and can take a Service over at any time.
+      occasion: `${options.source.involved().length} ${options.source.services?.().length}`,
+      maxAgeMs: isSettled ? LOOKUP_MS.argoBystander : LOOKUP_MS.argoApplications,
+      // A new leader has more urgent requests.
+      isDelayed: true,
+      read: () => readTracked(options, at),
+    };
+    tracked = ifRead(lookup.of(leading ? need : undefined));
+    const overridden = tracked?.filter(isOverridden) ?? [];
+    const stuck = (overridden.length > 0 ? options.argoCd?.stuckApplications(wallTime) : undefined) ?? [];
+    const drifts = stuck.map((application) => ({
       application,
-      fields: tracked
+      fields: overridden
         .filter((one) => tracks(application, one))
         .flatMap(fieldsOf)
         .sort(),
@@ -52,6 +59,13 @@ export function lookUpArgoDrift(
 
 const fieldsOf = ({ object, overridden }: Tracked): string[] => overridden.map((field) => `${field} of ${object}`);
 
+const isOverridden = ({ overridden }: Tracked): boolean => overridden.length > 0;
+
+async function readTracked(options: Options, at: number): Promise<Tracked[]> {
+  if (!(await options.argoCd?.mayBeInstalled(at))) return [];
+  return [...(await readWorkloads(options)), ...(await readServices(options))];
+}
+
 async function readWorkloads({ kube, group, source }: Options): Promise<Tracked[]> {
   const tracked: Tracked[] = [];
   for (const { kind, name } of source.involved().slice(0, MAX_OF_A_KIND)) {
@@ -61,7 +75,7 @@ async function readWorkloads({ kube, group, source }: Options): Promise<Tracked[
     // During an adoption the Application is OutOfSync with any options.
     const isChanging = workload.isRollingOut || workload.pendingReplicas !== undefined;
     const overridden = isChanging ? [] : workload.argoCd.overridden;
-    tracked.push({ ...workload.argoCd, overridden, object: `${kind} ${name}` });
+    tracked.push({ ...workload.argoCd, overridden, isChanging, object: `${kind} ${name}` });
   }
   return tracked;
 }

@@ -35,7 +35,7 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   podEvents: lookUpPodEvents,
   // While clients write to a replica: which Services lead there?
   waysToReplica: lookUpWaysToReplica,
-  // While an Application of Argo CD stays OutOfSync: does redis-ha override its manifests?
+  // In a cluster with Argo CD: does an Application stay OutOfSync because redis-ha overrides its manifests?
   argoDrift: lookUpArgoDrift,
   // The next two are read once for all groups. Where do redis-ha's own pods run, and can a crowded pod move?
   placement:

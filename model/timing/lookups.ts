@@ -20,9 +20,9 @@ export const LOOKUP_MS = {
   waysToReplica: 60_000,
   /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */
   foreignReplicas: 10_000,
-  /** The Events of Argo CD, and the objects of a group whose Application stays OutOfSync. */
+  /** The Events of Argo CD, and the objects of a group in which redis-ha overrides a field that Argo CD tracks. */
   argoApplications: 30_000,
-  /** The objects of a group while only other Applications stay OutOfSync, which in a large cluster is always. */
+  /** The objects of any other group, in a cluster with Argo CD. */
   argoBystander: 600_000,
 } as const;
 

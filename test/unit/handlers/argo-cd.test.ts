@@ -1,7 +1,7 @@
 /** When redis-ha says that Argo CD stays OutOfSync because of it. The API server is a stand-in. */
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { readStuckApplications } from "../../../handlers/lookups/argo-applications.ts";
+import { lookUpArgoCd, readStuckApplications } from "../../../handlers/lookups/argo-applications.ts";
 import { lookUpArgoDrift } from "../../../handlers/lookups/argo-drift.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
@@ -72,37 +72,59 @@ describe("an Application is stuck", () => {
       const lastTimestamp = new Date(Date.now() - 1000 * Number.parseInt(age, 10)).toISOString();
       return { metadata: { namespace: SHOP.namespace }, involvedObject: SHOP, message, lastTimestamp };
     });
-    const kube = { get: async () => ({}), list: async () => ({ items }) } as unknown as Kube;
+    const kube = { list: async () => ({ items }) } as unknown as Kube;
     expect(await readStuckApplications(kube, undefined, Date.now())).toEqual(isStuck ? [SHOP] : []);
   });
 });
 
-test("a cluster without Argo CD is not asked for its Events", async () => {
-  const get = () => Promise.reject(new KubeError({ status: 404, reason: "NotFound", message: "" }));
-  const kube = { get, list: () => expect.unreachable() } as unknown as Kube;
-  expect(await readStuckApplications(kube, undefined, Date.now())).toEqual([]);
+/** Runs the rounds of two groups for five minutes. Returns the fields of the last round. */
+async function fieldsAfterRounds(kube, argoCd) {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  const lookUps = ["shop", "blog"].map((namespace) =>
+    lookUpArgoDrift({
+      kube,
+      log: {} as Logger,
+      group: { namespace, cluster: "cache" },
+      source: { involved: () => [{ apiVersion: "apps/v1", kind: "Deployment", name: "cache" }] },
+      argoCd,
+    }),
+  );
+  const round = (at) => lookUps.map((lookUp) => lookUp({ leading: true, at, wallTime: 0 })?.fields)[0];
+  for (let at = 0; at < 290_000; at += 5000) {
+    const fields = round(at);
+    if (at <= 60_000) expect(fields).toBeUndefined();
+    await setImmediate();
+    vi.advanceTimersByTime(5000);
+  }
+  const fields = round(290_000);
+  vi.useRealTimers();
+  return fields;
+}
+
+test("a cluster without Argo CD gets one request for all groups", async () => {
+  const get = vi.fn(() => Promise.reject(new KubeError({ status: 404, reason: "NotFound", message: "" })));
+  const kube = { get, list: vi.fn() } as unknown as Kube;
+  expect(await fieldsAfterRounds(kube, lookUpArgoCd(kube, {} as Logger, undefined))).toBeUndefined();
+  expect(get).toHaveBeenCalledExactlyOnceWith("/apis/argoproj.io");
+  expect(kube.list).not.toHaveBeenCalled();
 });
 
-describe("a group with Recreate in Git", () => {
-  test.for<[string, ArgoApplication[], object, number, string[] | undefined]>([
-    ["names the field", [SHOP], {}, 1, ["spec.strategy of Deployment cache"]],
-    ["reads nothing while no Application is stuck", [], {}, 0, undefined],
-    ["is silent about another Application", [{ ...SHOP, name: "blog" }], {}, 1, undefined],
-    ["is silent during a rollout", [SHOP], { replicas: 2, updatedReplicas: 1 }, 1, undefined],
-  ])("%s", async ([, stuck, status, reads, fields]) => {
-    const get = vi.fn(async () => ({ ...applied(RECREATE, ROLLING), status }));
-    const lookUp = lookUpArgoDrift({
-      kube: { get } as unknown as Kube,
-      log: {} as Logger,
-      group: { namespace: "shop", cluster: "cache" },
-      source: { involved: () => [{ apiVersion: "apps/v1", kind: "Deployment", name: "cache" }] },
-      stuckApplications: () => stuck,
-    });
-    for (const at of [0, 1000, 2000, 30_000]) {
-      expect(lookUp({ leading: true, at, wallTime: 0 })).toBeUndefined();
-      await setImmediate();
-    }
-    expect(lookUp({ leading: true, at: 60_000, wallTime: 0 })?.fields).toEqual(fields);
-    expect(get).toHaveBeenCalledTimes(reads);
+describe("a group in a cluster with Argo CD", () => {
+  const overridden = applied(RECREATE, ROLLING);
+  const rollingOut = { ...overridden, status: { replicas: 2, updatedReplicas: 1 } };
+
+  test.for<[string, object, ArgoApplication[], object]>([
+    ["names the field", overridden, [SHOP], { reads: 8, readsEvents: true, fields: ["spec.strategy of Deployment cache"] }],
+    ["is silent while no Application is stuck", overridden, [], { reads: 8, readsEvents: true }],
+    ["is silent about another Application", overridden, [{ ...SHOP, name: "blog" }], { reads: 8, readsEvents: true }],
+    ["waits for the end of a rollout", rollingOut, [SHOP], { reads: 8, readsEvents: false }],
+    ["reads no Events if no field is overridden", applied({}, ROLLING), [SHOP], { reads: 1, readsEvents: false }],
+    ["reads no Events if Argo CD does not track it", applied(RECREATE, ROLLING, []), [SHOP], { reads: 1, readsEvents: false }],
+  ])("%s", async ([, workload, stuck, expected]) => {
+    const get = vi.fn(async (_path) => ({ status: {}, ...workload }));
+    const stuckApplications = vi.fn(() => stuck);
+    const fields = await fieldsAfterRounds({ get }, { mayBeInstalled: async () => true, stuckApplications });
+    const reads = get.mock.calls.filter(([path]) => path.includes("/shop/")).length;
+    expect({ fields, reads, readsEvents: stuckApplications.mock.calls.length > 0 }).toEqual(expected);
   });
 });
