@@ -36,10 +36,13 @@ export function sitePage(path: string, markdown: string, { onSite, exists, sourc
     });
 }
 
-/** Builds the sidebar from the README's table "Documentation". */
+/** A bold item of a list, and the items that are indented below it. */
+const PART = /^- \*\*(.+)\*\*\n((?: {2}- .+\n)+)/gm;
+
+/** Builds the sidebar from the README's list "Documentation". */
 export function sidebarOf(readme: string): Section[] {
-  const rows = [...readme.matchAll(/^\| \*\*(\w+)\*\* +\|(.*)$/gm)];
-  return rows.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
+  const parts = [...readme.matchAll(PART)];
+  return parts.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
 }
 
 const pagesIn = (markdown: string): Section["items"] =>
