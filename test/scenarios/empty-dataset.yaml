@@ -121,8 +121,17 @@ an emptied server whose pod was deleted by force wins:
       service: { selects: b, record: b epoch 7 replid=history-1 }
       plan: ["promote a for recovery after none: votes 0 epoch 8 others b told b"]
 
-an emptied volume wins without a master record:
-  about: the Service was deleted too
+an empty snapshot loses against the dump of another Redis:
+  about: Sentinel's hello messages raise the offset of a group to which no client has written
+  rounds:
+    - redis: { a: replica none 9840 keys=0 rdb=-20s, b: replica none 1 keys=1000 replid=history-5 rdb=-60s }
+      pods: { a: volume=data-1, b: volume=data-0 }
+      sentinels: *idle
+      service: *recorded
+      plan: *keys
+
+an empty volume loses without a master record:
+  about: the volume with keys may be a retained one
   rounds:
     - redis:
         a: replica none 1 keys=0 replid=history-4 aof=-20s aof-used
@@ -130,9 +139,9 @@ an emptied volume wins without a master record:
       pods: *volumes
       sentinels: *idle
       service: {}
-      plan: [claim a]
-    - service: { record: a epoch 0 claimed since=0 }
-      plan: ["promote a for bootstrap after none: votes 0 epoch 0 others b told a b"]
+      plan: [claim b]
+    - service: { record: b epoch 0 claimed since=0 }
+      plan: ["promote b for bootstrap after none: votes 0 epoch 0 others a told a b"]
 
 an emptied plain Redis is not passed over for the keys of an earlier group:
   rounds:

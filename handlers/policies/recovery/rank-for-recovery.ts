@@ -91,9 +91,10 @@ export function provesKeysDeleted(one: RedisMember, servers: readonly RedisMembe
 function wasEmptiedAfter(emptied: RedisMember, other: RedisMember, record: MasterRecord | undefined): boolean {
   if (isAheadOf(emptied, other) || hasReplaced(emptied, other)) return true;
   if (hasReplid(other.redis, emptied.redis.replid) || !hasOnlyFiles(other)) return false;
+  // Nothing says that these keys have ever been the group's. A person may have put them there.
+  if (record === undefined || (other.redis.report?.appendonly === false && other.redis.offset <= NO_OFFSET)) return false;
   // A restarted server saves its snapshot again when it ends. So the time of a snapshot from an earlier history proves nothing.
-  if (record === undefined || !ofHistory(emptied, record))
-    return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
+  if (!ofHistory(emptied, record)) return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
   return Math.max(fileTime(emptied), Date.parse(record.since)) > fileTime(other);
 }
 
