@@ -52,7 +52,7 @@ export function whyPodStays(
   const name = asString(at(pod, "metadata", "name"))?.slice(0, MAX_NAME_LENGTH) ?? "";
   return (
     `redis-ha keeps pod ${name} until a pod that stays has copied its data. Kubernetes then deletes it. ` +
-    `To end it now, which can lose the data, run: ${ADVICE.giveUpLastPod(namespace, name).text}`
+    ADVICE.giveUpLastPod(namespace, name).text
   );
 }
 

@@ -1,7 +1,9 @@
 /** The checks that `redis-ha doctor` runs on the groups. Each check turns facts into findings. Pure. */
+
 import { findUninjected } from "../../handlers/watch/uninjected.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { nextStep } from "../../model/advice/next-step.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -9,6 +11,7 @@ import { minReplicasFor } from "../../model/settings/settings.ts";
 import { NAMES_A_CAUSE, splitHelp } from "../../model/status/causes.ts";
 import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { unarmedGuards } from "../status/guard-words.ts";
+import type { PrintedGroup } from "../status/printed.ts";
 import { type Check, type Facts, finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 import { awaitedBy, whileWaiting } from "./passing.ts";
@@ -16,32 +19,29 @@ import { awaitedSize } from "./risks.ts";
 import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const states: Check = ({ groups }) =>
-  groups.flatMap(({ namespace, cluster, state, halted, notices, writes, intended, passing }) => {
+  groups.flatMap((group) => {
+    const { namespace, cluster, state, notices, intended, passing } = group;
     const name = `${namespace}/${cluster}`;
-    const refusal = refusalOf(writes);
-    if (refusal?.help !== undefined) return [finding("broken", "group", `${name}: ${writesText(refusal)}`, refusal.help)];
-    if (intended !== undefined) return [];
-    if (state === "halted")
-      return [finding("broken", "group", `${name} is halted: ${halted ?? notices[0]?.message ?? "?"}`, ADVICE.seeStatus(name))];
-    if (state === "masterless")
-      return [
-        finding(
-          "broken",
-          "group",
-          `${name} has no master: ${notices[0]?.message ?? "see its status"}`,
-          passing === undefined ? ADVICE.watchStatus(name) : ADVICE.waitFor(passing.waitsFor),
-        ),
-      ];
-    const quorum = notices.find(({ reason }) => reason === REASON.QuorumLost);
-    if (quorum !== undefined) return [finding("broken", "group", `${name}: ${quorum.message}`, ADVICE.seeSentinels(namespace))];
-    const late = notices.find(({ reason }) => reason === REASON.EndpointsLate);
-    if (late !== undefined) return [finding("broken", "group", `${name}: ${late.message}`, ADVICE.seeControllerManager())];
-    return state === "degraded" && !notices.some(({ reason }) => NAMES_A_CAUSE.has(reason))
+    const { reason, advice = ADVICE.seeStatus(name) } = nextStep(group) ?? {};
+    const fault = faultOf(group, name, notices.find((notice) => notice.reason === reason)?.message);
+    if (fault !== undefined) return [finding("broken", "group", fault, advice)];
+    return state === "degraded" && intended === undefined && !notices.some((notice) => NAMES_A_CAUSE.has(notice.reason))
       ? whileWaiting(passing?.waitsFor, [
-          finding("warning", "group", `${name} is degraded. Its status shows what is wrong`, ADVICE.seeStatus(name)),
+          finding("warning", "group", `${name} is degraded. Its status shows what is wrong`, advice),
         ])
       : [];
   });
+
+/** @param cause the message of the notice that the next step answers */
+function faultOf(group: PrintedGroup, name: string, cause: string | undefined): string | undefined {
+  const { state, halted, notices, writes, intended } = group;
+  if (state === "halted") return `${name} is halted: ${halted ?? notices[0]?.message ?? "?"}`;
+  const refusal = refusalOf(writes);
+  if (refusal?.help !== undefined) return `${name}: ${writesText(refusal)}${cause === undefined ? "" : `; ${cause}`}`;
+  if (intended !== undefined) return undefined;
+  if (state === "masterless") return `${name} has no master: ${cause ?? notices[0]?.message ?? "see its status"}`;
+  return cause && `${name}: ${cause}`;
+}
 
 /** Repeats what the handlers say about stalls, kills and limits. */
 export const causes: Check = ({ groups }) =>

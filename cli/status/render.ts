@@ -1,6 +1,7 @@
 /** Formats the status of groups as lines of text. Pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { nextStep } from "../../model/advice/next-step.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
 import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
@@ -220,7 +221,7 @@ function problemLines(group: PrintedGroup, colors: Colors, verbose: boolean): st
     ...notices.filter(({ reason }) => isInfo(reason) && (verbose || !ROUTINE.has(reason))),
   ];
   const risks = group.intended === undefined ? (group.survival?.risks ?? []) : [];
-  const next = nextStep(group);
+  const next = nextText(group);
   const mark = (reason: string): string => (isHarmless(reason) ? " " : colors.red("!"));
   return [
     ...problems.map(({ reason, message }) => `  ${mark(reason)} ${colors.bold(reason)}: ${message}`),
@@ -229,28 +230,9 @@ function problemLines(group: PrintedGroup, colors: Colors, verbose: boolean): st
   ];
 }
 
-/** Suggests the user's next step for a group, if there is one: a command or a short instruction. The code is pure. */
-function nextStep(group: PrintedGroup): string | undefined {
-  const name = `${group.namespace}/${group.cluster}`;
-  if (group.halted?.startsWith(REASON.HaltedSecretMissing)) return ADVICE.readAboutMissingSecret().text;
-  if (group.halted?.startsWith(REASON.HaltedInvalidSettings)) return ADVICE.readAboutInvalidSettings().text;
-  if (group.halted?.startsWith(REASON.HaltedServiceMissing)) return ADVICE.readAboutMissingService().text;
-  if (group.halted?.startsWith(REASON.HaltedTlsSuspended)) return ADVICE.checkTlsSecrets().text;
-  if (group.halted?.startsWith(REASON.HaltedFilesDamaged)) return ADVICE.readAboutDamagedFiles().text;
-  if ([REASON.HaltedSourcesDiffer, REASON.HaltedSourceEmptied].some((reason) => group.halted?.startsWith(reason)))
-    return ADVICE.readAboutSources().text;
-  if (group.halted?.startsWith(REASON.HaltedArchiveRefused)) return ADVICE.verifyArchive(name).text;
-  return group.intended === undefined ? repair(group, name) : refusalOf(group.writes)?.help;
-}
-
-function repair(group: PrintedGroup, name: string): string | undefined {
-  if (group.source === "kubernetes") return ADVICE.runDoctor().text;
-  const has = (reason: string): boolean => group.notices.some((notice) => notice.reason === reason);
-  if (group.state === "halted") return ADVICE.promoteByHand(name, group.freshest ?? "POD").text;
-  if (has(REASON.QuorumLost)) return ADVICE.findMissingSentinels(group.namespace).text;
-  if (group.pods.length === 0) return ADVICE.findRefusals(group.namespace).text;
-  if (group.passing !== undefined && group.state !== "ok")
-    return refusalOf(group.writes)?.help ?? ADVICE.waitFor(group.passing.waitsFor).text;
-  if (group.state === "masterless" || group.state === "waiting") return ADVICE.watchThenSeeWarnings(group).text;
-  return refusalOf(group.writes)?.help;
+function nextText(group: PrintedGroup): string | undefined {
+  const { reason, advice } = nextStep(group) ?? {};
+  const needsHandlers = group.source === "kubernetes" && reason === undefined && group.intended === undefined;
+  if (needsHandlers) return ADVICE.runDoctor().text;
+  return typeof advice === "object" ? advice.text : advice;
 }

@@ -63,13 +63,12 @@ export function uninjectedMessage(pod: Pick<Pod, "metadata">): string {
   const { name = "", namespace = "", annotations = {}, labels = {}, ownerReferences = [] } = pod.metadata ?? {};
   const cluster = annotations[ANNOTATION.cluster] ?? labels[LABEL.cluster] ?? "";
   const again = ownerReferences.some(({ controller }) => controller === true)
-    ? `delete the pod, and its controller creates a new one: ${ADVICE.replaceUninjectedPod(namespace, name).commands[0]}`
-    : "delete the pod and create it again";
+    ? ADVICE.replaceUninjectedPod(namespace, name).text
+    : `check that the namespace has no label ${LABEL.injection}=disabled. Then delete the pod and create it again, which loses the data in its memory`;
   return [
     `Pod ${name} asks for the group "${cluster}", but the webhook of redis-ha did not inject it. It is not a member of the group, and its data is not replicated.`,
     `To correct this, ${again}.`,
-    `If the new pod is not injected either, check that the MutatingWebhookConfiguration of redis-ha exists`,
-    `and that the namespace has no label ${LABEL.injection}=disabled.`,
+    "If the new pod is not injected either, check that the MutatingWebhookConfiguration of redis-ha exists.",
   ].join(" ");
 }
 

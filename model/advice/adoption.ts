@@ -2,7 +2,7 @@
 import type { GroupId } from "../facts.ts";
 import { ANNOTATION, LABEL, SECRET_KEY } from "../names.ts";
 import { shell } from "../text/shell.ts";
-import { change, command, look, say, type Wording } from "./advice.ts";
+import { change, command, look, risky, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, waitForScale } from "./kubectl.ts";
 import { createPasswordSecret } from "./secrets.ts";
 
@@ -27,9 +27,11 @@ export const ON_ADOPTION = {
   ),
   watchRollOut: look((workload: AdvisedWorkload) => onWorkload(workload, "rollout status")),
   watchScaleDown: look((workload: AdvisedWorkload, replicas: number) => waitForScale(workload, "replicas", replicas)),
-  upgradePlainRedis: change(({ namespace, kind, name }: AdvisedWorkload, container: string, image: string) =>
-    inNamespace(namespace, shell`set image ${`${kind}/${name}`} ${`${container}=${image}`}`),
-  ),
+  upgradePlainRedis: risky((workload: AdvisedWorkload, container: string, image: string) => {
+    const { namespace, kind, name } = workload;
+    const setImage = inNamespace(namespace, shell`set image ${`${kind}/${name}`} ${`${container}=${image}`}`);
+    return say`See whether it has a volume: ${onWorkload(workload, "describe")}. The upgrade restarts it, and loses what it has not saved there:\n    ${setImage}`;
+  }),
   /** @param patch a list is a JSON patch */
   addArguments: change((workload: AdvisedWorkload, patch: object, waitingPod: string) => {
     const type = Array.isArray(patch) ? ["--type=json"] : [];
@@ -58,11 +60,11 @@ export const ON_ADOPTION = {
     (workload: AdvisedWorkload, cluster: string) =>
       say`To go on with the newer data: ${onWorkload(workload, "annotate", shell`${`${ANNOTATION.cluster}=${cluster}`}`)}`,
   ),
-  giveUpNewerData: change(
+  giveUpNewerData: risky(
     (namespace: string, claims: readonly string[]) =>
       say`to give it up: ${inNamespace(namespace, "delete pvc", ...wordsOf(claims))}`,
   ),
-  keepPlainData: change(({ namespace, cluster }: GroupId, plainPod: string, claims: readonly string[]) => {
+  keepPlainData: risky(({ namespace, cluster }: GroupId, plainPod: string, claims: readonly string[]) => {
     const what = `To keep the data of ${plainPod}, delete the pods of the group and their data`;
     if (claims.length === 0) return what;
     const deleteClaims = inNamespace(namespace, "delete pvc", ...wordsOf(claims), "--wait=false");

@@ -19,6 +19,8 @@ export interface Advice extends Wording {
   /** its key in the catalogue */
   readonly name: string;
   readonly effect: Effect;
+  /** see `risky` */
+  readonly isRisky?: true;
 }
 
 /** Joins parts into one command. Build each part that has a name from the cluster with `shell`. */
@@ -40,6 +42,7 @@ export const joined = (parts: readonly Wording[], separator: string): Wording =>
 
 export interface Piece<Facts extends unknown[]> {
   readonly effect: Effect;
+  readonly isRisky?: true;
   /** a plain string has no commands */
   readonly word: (...facts: Facts) => Wording | string;
 }
@@ -51,3 +54,9 @@ const withEffect =
 export const wait = withEffect("wait");
 export const look = withEffect("look");
 export const change = withEffect("change");
+
+/**
+ * A change that can lose data, or lock clients out. A message gives a harmless command before it, and says what is lost.
+ * test/advice/risky.ts checks both.
+ */
+export const risky = <Facts extends unknown[]>(word: Piece<Facts>["word"]): Piece<Facts> => ({ ...change(word), isRisky: true });

@@ -38,10 +38,10 @@ export type AdviceName = keyof typeof PIECES;
 type Catalogue = { readonly [Name in AdviceName]: (...facts: Parameters<(typeof PIECES)[Name]["word"]>) => Advice };
 
 const named =
-  (name: string, { effect, word }: Piece<never[]>) =>
+  (name: string, { word, ...marks }: Piece<never[]>) =>
   (...facts: never[]): Advice => {
     const wording = word(...facts);
-    return { name, effect, ...(typeof wording === "string" ? { text: wording, commands: [] } : wording) };
+    return { name, ...marks, ...(typeof wording === "string" ? { text: wording, commands: [] } : wording) };
   };
 
 export const ADVICE = Object.fromEntries(Object.entries(PIECES).map(([name, piece]) => [name, named(name, piece)])) as Catalogue;

@@ -3,7 +3,7 @@
 import { ANNOTATION } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import type { Advice } from "./advice.ts";
-import { change, command, look, say } from "./advice.ts";
+import { change, command, look, risky, say } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 
 /** Whoever deletes the old workload first loses the data. */
@@ -19,8 +19,11 @@ export const ON_DATA = {
       "--from-literal=AWS_ACCESS_KEY_ID=KEY_ID --from-literal=AWS_SECRET_ACCESS_KEY=SECRET_KEY",
     ),
   ),
-  startOrGiveUpClaim: change((remove: Advice) => say`start the group again, or give up that data: ${remove}`),
-  deleteClaim: change((namespace: string, claim: string) => inNamespace(namespace, shell`delete pvc ${claim}`)),
+  startOrGiveUpClaim: risky((remove: Advice) => say`start the group again, or ${remove}`),
+  deleteClaim: risky((namespace: string, claim: string) => {
+    const describe = inNamespace(namespace, shell`describe pvc ${claim}`);
+    return say`check the PVC: ${describe}. To give up its data: ${inNamespace(namespace, shell`delete pvc ${claim}`)}`;
+  }),
   deleteClaimKeepVolume: change((namespace: string, claim: string, volume: string) => {
     const retain = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain" } });
     return say`${command(shell`kubectl patch pv ${volume} -p ${retain}`)} && ${inNamespace(namespace, shell`delete pvc ${claim}`)}`;

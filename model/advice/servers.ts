@@ -3,7 +3,7 @@ import type { GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
 import { REDIS_PORT } from "../names.ts";
 import { MIB } from "../status/pod-remarks.ts";
 import { shell } from "../text/shell.ts";
-import { change, command, look, say, type Wording } from "./advice.ts";
+import { change, command, look, risky, say, type Wording } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 
 /** How a client in the pod of a plain Redis reaches its server. */
@@ -46,16 +46,19 @@ function onServer({ group: { namespace, cluster }, pod, plain }: AdvisedServer, 
 const valueWord = (value: string): string => (/^[\w .-]*$/.test(value) && !/^\S+$/.test(value) ? `"${value}"` : shell`${value}`);
 
 export const ON_SERVERS = {
-  followOtherSource: change((server: AdvisedServer, ip: string, port: number) =>
-    onServer(server, shell`replicaof ${ip} ${port}`),
-  ),
+  countKeys: look((server: AdvisedServer) => say`First see what ${server.pod} has: ${onServer(server, "info keyspace")}`),
+  followOtherSource: risky((server: AdvisedServer, ip: string, port: number) => onServer(server, shell`replicaof ${ip} ${port}`)),
   acceptNewValue: change(
     (old: AdvisedServer, setting: string, value: string) =>
       say`To go on with its value, run: ${onServer(old, `${shell`config set ${setting}`} ${valueWord(value)}`)}`,
   ),
-  giveUpUser: change(
+  giveUpUser: risky(
     (old: AdvisedServer, user: string) =>
-      say`Take out of that user's rules what the new server does not know. To give the user up instead, run: ${onServer(old, shell`acl deluser ${user}`)}`,
+      say`Take out of that user's rules what the new server does not know. See them: ${onServer(old, shell`acl getuser ${user}`)}. To give the user up instead, which locks out its clients, run: ${onServer(old, shell`acl deluser ${user}`)}`,
+  ),
+  dropPasswordForSync: risky(
+    (old: AdvisedServer) =>
+      say`See its clients: ${onServer(old, "client list")}. Remove the password of ${old.pod} until the group has copied the data, which admits everybody and locks out new connections that send one: CONFIG SET requirepass ""`,
   ),
   listModules: look((server: AdvisedServer) => onServer(server, "module list")),
   setReplicaBuffer: change((server: AdvisedServer, bytes: number) => {

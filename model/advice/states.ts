@@ -11,12 +11,18 @@ export const ON_STATES = {
   seeStatus: look((group: string) => command(shell`redis-ha status ${group}`)),
   watchStatus: look((group: string) => command(shell`redis-ha status ${group} --watch`)),
   acceptSlowerPromotion: look(() => "nothing. A change of master takes about 0.3 s longer (docs/design/failover.md)"),
-  seeSentinels: look((namespace: string) => command(shell`kubectl -n ${namespace} get pods -l ${LABEL.sentinel}=true`)),
   seeControllerManager: look(
     () =>
-      say`${command("kubectl -n kube-system get pods -l component=kube-controller-manager")}   (with a hosted control plane, ask its provider)`,
+      say`check that kube-controller-manager runs, or ask the provider of a hosted control plane: ${command("kubectl -n kube-system get pods -l component=kube-controller-manager")}`,
   ),
-  readAboutMissingSecret: look(() => "put the Secret back, as docs/runbooks.md says under HaltedSecretMissing"),
+  readAboutMissingSecret: look(
+    (namespace: string) =>
+      say`put the Secret back, as docs/runbooks.md says under HaltedSecretMissing. See which exist: ${inNamespace(namespace, "get secrets")}`,
+  ),
+  findMissingPods: look(
+    ({ namespace, cluster }: GroupId) =>
+      say`bring back the pods that are missing or do not answer: ${inNamespace(namespace, shell`get pods -o wide -l ${`${LABEL.cluster}=${cluster}`}`)}`,
+  ),
   readAboutInvalidSettings: look(() => "correct the annotation that the message names"),
   readAboutMissingService: look(() => "give the group a Service, as the message above says"),
   checkTlsSecrets: look(() => "check the TLS Secrets and the pods with TLS in this namespace"),
@@ -36,7 +42,7 @@ export const ON_STATES = {
   ),
   watchThenSeeWarnings: look(
     ({ namespace, cluster }: GroupId) =>
-      say`${command(shell`redis-ha status ${namespace}/${cluster} --watch`)}; if this state lasts, ${inNamespace(namespace, "events --types=Warning")}`,
+      say`watch the group: ${command(shell`redis-ha status ${namespace}/${cluster} --watch`)}; if this state lasts, read the warnings: ${inNamespace(namespace, "events --types=Warning")}`,
   ),
   findMissingReplicas: look(
     () =>

@@ -9,7 +9,7 @@ import { refusalOf } from "../../model/status/writes.ts";
 import { REASON_OF, survivalText } from "../../model/workloads/survival.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
-import { bytes, clock, duration } from "./format.ts";
+import { bytes, clock, duration, sentence } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
 import { because, downWord, STATE, type StateWord, wordOf } from "./words.ts";
 
@@ -126,8 +126,6 @@ function headlineOf(group: GroupDetail): string {
   if (intended !== undefined) return sentence(intended.progress);
   return stateHeadline(group);
 }
-
-const sentence = (clause: string): string => `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
 
 function stateHeadline(group: GroupDetail): string {
   const { redis, sentinels, state } = group;

@@ -10,6 +10,7 @@ const BEFORE_INSTALL = "it is printed before the installation, and has no cause 
 
 export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   defragment: "the test cluster's redis:7 is Debian's build, which cannot defragment",
+  dropPasswordForSync: "the clients must work without their password meanwhile, which changes other programs of the user",
   upgradeCluster: BY_PROVIDER,
   upgradeNodes: BY_PROVIDER,
   addLinuxNode: BY_PROVIDER,

@@ -434,7 +434,9 @@ the last master is silent:
       service: { selects: a, record: a epoch 7 }
       plan: []
       state: masterless
+    - { at: 30s, when: it may only be slow, redis: { a: timeout for=30s }, plan: [], says: [] }
     - at: 10m
+      redis: { a: timeout for=10m }
       plan: []
       says: [WaitingForLastMaster]
       because: ["kubectl -n shop delete pod a --force"]

@@ -2,12 +2,14 @@
  * Runs every scenario file. A scenario gives the facts of several rounds, and the plan and reasons that the policies
  * must return in each round. See README.md in this folder.
  */
+
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { decide } from "../../handlers/policies/decide.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
 import type { Action, Plan } from "../../model/plan.ts";
+import { breachesIn } from "../advice/risky.ts";
 import { change, expand, type Situation } from "./expand.ts";
 import { render } from "./render.ts";
 import { ms, START } from "./words.ts";
@@ -67,6 +69,7 @@ describe.each(files)("%s", (file) => {
       const plan = decide(expand(situation, ordered), memory);
       for (const action of plan.actions) if (action.kind === "order" && action.order.kind === "play") ordered = action.order.id;
       memory = plan.memory;
+      expect(words(plan).split("\n").flatMap(breachesIn)).toEqual([]);
       const quiet = QUIET.filter((kind) => scenario.show?.includes(kind) !== true);
       found.push({
         ...heading(round),

@@ -41,8 +41,5 @@ export function checkRelease(server: ServerInPod, workload: WorkloadFacts, names
   if (!isRunning) return [`${problem}. Use a newer image`];
   const newer = image.replace(/:[^/]*$/, ":6.2");
   const upgrade = ADVICE.upgradePlainRedis(workloadNamed(namespace, workload), name ?? "", newer);
-  return [
-    `${problem}. First upgrade the plain Redis. That restarts it, so only saved data survives. ` +
-      `Then repeat your change:\n    ${upgrade.text}`,
-  ];
+  return [`${problem}. First upgrade the plain Redis, and then repeat your change. ${upgrade.text}`];
 }

@@ -38,7 +38,7 @@ import { afterWorkers } from "../switchover/workers.ts";
 import { beforeAdoption, carryOver } from "./carry-over.ts";
 import { unlessEmptied } from "./emptied-source.ts";
 import { waitForServices } from "./left-out-services.ts";
-import { toStartEmpty, waitForLogin, wouldLockOut } from "./plain-login.ts";
+import { waitForLogin, wouldLockOut } from "./plain-login.ts";
 import { adopter, comparedMember, comparedOutsider, heir } from "./server-pair.ts";
 
 /**
@@ -174,7 +174,8 @@ function waitForOneMaster(facts: GroupFacts, first: OutsiderFact, rivals: readon
   return waiting(
     REASON.Adopting,
     `${listed([first, ...rivals].map(({ pod }) => pod))} run without redis-ha and have different data, but a group has one master. ` +
-      `To keep the data of ${first.pod} and discard that of all other pods, run: ${commands.join("; ")}. ${toStartEmpty(facts)}`,
+      `${ADVICE.countKeys(serverOf(facts, first.pod)).text}. ` +
+      `To keep the data of ${first.pod} and discard that of all other pods, run: ${commands.join("; ")}. ${ADVICE.startEmpty(facts.group).text}`,
   );
 }
 
@@ -294,6 +295,7 @@ function waitForChoice(facts: GroupFacts, source: OutsiderFact, own: readonly Re
   const step = waiting(
     REASON.Adopting,
     `${source.pod}, which runs without redis-ha, and ${listed(own.map(({ member }) => member.pod.name))} have different data. ` +
+      `${ADVICE.countKeys(serverOf(facts, source.pod)).text}. Either choice discards the other data. ` +
       `${ADVICE.keepPlainData(facts.group, source.pod, knownPool(facts)?.siblings ?? []).text}. ` +
       `To keep the data of a pod of the group, run: ${toChoose(facts)}`,
   );

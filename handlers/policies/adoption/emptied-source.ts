@@ -3,6 +3,8 @@
  * and the group would adopt an empty server without a word. Pure.
  */
 
+import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { serverOf } from "../../../model/advice/servers.ts";
 import type { GroupFacts, OutsiderFact, RedisUp } from "../../../model/facts.ts";
 import { hasReplid, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -75,7 +77,7 @@ function lossOf(facts: GroupFacts, before: AdoptionSource, source: OutsiderFact,
   const isOtherPod = before.uid !== source.uid && facts.outsiders.some(({ uid }) => uid === before.uid);
   if (before.runId === plain.runId || isOtherPod || keptKeys(before, source, plain) >= before.keys * KEPT_SHARE) return undefined;
   const loss = `the plain Redis has restarted during its adoption, and has lost its data: it had ${plural(before.keys, "key")}. Clients still use ${source.pod}`;
-  const toGoOn = `To adopt ${source.pod} as it is, run: ${toChoose(facts, source.pod)}`;
+  const toGoOn = `${ADVICE.countKeys(serverOf(facts, source.pod)).text}. To adopt ${source.pod} as it is, and give up the data from before, run: ${toChoose(facts, source.pod)}`;
   const copy = redisUp(facts).find(({ member, redis }) => before.copies.includes(member.pod.uid) && redis.keys > 0);
   if (copy === undefined)
     return `${loss}. No pod of the group had finished its full sync, so first restore what you need there. ${toGoOn}`;

@@ -75,7 +75,7 @@ function stalled({ group }: GroupFacts, successor: OutsiderFact, { member }: Red
     reason: REASON.Stalled,
     message: withHelp(
       `the removal of redis-ha waits: ${successor.pod}, which runs without redis-ha, ${obstacle}. ${member.pod.name} keeps the data and serves the clients`,
-      `correct the manifest, or add ${ANNOTATION.cluster} again. To give up the data, run: ${giveUp}`,
+      `correct the manifest, or add ${ANNOTATION.cluster} again. ${giveUp}`,
     ),
   };
 }

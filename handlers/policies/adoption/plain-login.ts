@@ -1,14 +1,13 @@
 /** The steps of an adoption whose plain Redis has another login, port or TLS than the group. Each says what to change. */
+
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { type AdvisedWorkload, workloadIn } from "../../../model/advice/kubectl.ts";
+import { serverOf } from "../../../model/advice/servers.ts";
 import type { GroupFacts, OutsiderFact } from "../../../model/facts.ts";
 import { redisMembers } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { type Step, waiting } from "../policy.ts";
-
-/** Names the pods and not their workload, because a StatefulSet does not replace a pod that is not Ready. */
-export const toStartEmpty = ({ group }: GroupFacts): string => ADVICE.startEmpty(group).text;
 
 /** The workload of the pod that waits to copy the data, and that pod's name. */
 function waitingPod(facts: GroupFacts): [AdvisedWorkload, string] {
@@ -29,7 +28,7 @@ function problemOf(facts: GroupFacts, { pod, address, redis, hasTls }: OutsiderF
     const withTls = groupHasTls
       ? ""
       : ` without TLS. If it speaks only TLS, set ${ANNOTATION.tls} to secret:NAME with its certificate`;
-    return `does not answer on port ${address.port}${withTls}. If it has another port, set ${ANNOTATION.port}. ${toStartEmpty(facts)}`;
+    return `does not answer on port ${address.port}${withTls}. If it has another port, set ${ANNOTATION.port}`;
   }
   if (hasTls === true)
     return (
@@ -37,9 +36,9 @@ function problemOf(facts: GroupFacts, { pod, address, redis, hasTls }: OutsiderF
       `Name the Secret with its certificate in ${ANNOTATION.tls}, and the one with its password in ${ANNOTATION.auth}`
     );
   if (groupHasTls)
-    return `requires a password. This group uses TLS, so redis-ha sends no password without encryption. Remove the password of ${pod} until the group has copied the data: CONFIG SET requirepass ""`;
+    return `requires a password. This group uses TLS, so redis-ha sends no password without encryption. ${ADVICE.dropPasswordForSync(serverOf(facts, pod)).text}`;
   const toGivePassword = ADVICE.giveRunningPassword(...waitingPod(facts)).text;
-  return `refuses the group's password, so ${ANNOTATION.auth} must name its own. ${toGivePassword}. ${toStartEmpty(facts)}`;
+  return `refuses the group's password, so ${ANNOTATION.auth} must name its own. ${toGivePassword}`;
 }
 
 /**

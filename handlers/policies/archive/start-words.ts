@@ -1,4 +1,5 @@
 /** Names the sources of a start, each with the command that chooses it. */
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { HistoryEnd, Replay } from "../../../model/archive/archiver.ts";
 import { RESTORE_WORD } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
@@ -43,7 +44,10 @@ export function question(facts: GroupFacts, candidate: StartCandidate, archive: 
   ];
   return [
     name.replaceAll("`", ""),
-    ...(hasKeys(candidate) ? [`A restore discards the data of ${pod}, which may have no other copy`] : []),
+    ...(hasKeys(candidate)
+      ? [`A restore discards the data of ${pod}, which may have no other copy`]
+      : ["The group starts without the data of the other sources"]),
+    ADVICE.seePodsFirst(facts.group).text,
     ...choices.map(([what, command]) => `To start with ${what}: ${command}`),
   ].join(". ");
 }
@@ -69,6 +73,7 @@ export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: 
   return [
     name,
     "Your choice overwrites the data on all other PVCs",
+    ADVICE.seePodsFirst(facts.group).text,
     ...choices.map(([what, command]) => `To start with ${what}: ${command}`),
   ].join(". ");
 }
@@ -76,6 +81,7 @@ export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: 
 /** Names each source with data that the chosen one may lack. */
 export function passedOver(facts: GroupFacts, candidate: StartCandidate, archive: InArchive, outcome: StartOutcome): Notice[] {
   const { has, pod, member } = candidate;
+  const name = `${facts.group.namespace}/${facts.group.cluster}`;
   const { replay, player } = readingOf(facts, "archive");
   const { apart = [], own, played } = replay?.lineage ?? {};
   const choices = [
@@ -84,6 +90,7 @@ export function passedOver(facts: GroupFacts, candidate: StartCandidate, archive
     ...apart.map((one) => ofHistory(facts, one)),
   ];
   const messages = choices.map(([what, command]) => `${what} is passed over (to replace all data by it: ${command})`);
+  if (messages.length > 0) messages.unshift(`the group has chosen its data (${ADVICE.seeStatus(name).text})`);
   for (const one of readingOf(facts, "from").replay?.lineage?.apart ?? [])
     messages.push(`${ofHistory(facts, one)[0]} of ${ANNOTATION.from} is passed over (its option history chooses one)`);
   if (outcome === "archive" && own !== undefined && played !== undefined && own.name !== played.name)

@@ -1,5 +1,6 @@
 /** Before `adopt`, `bootstrap` or `recover` makes a master: looks up which data the group starts with (start-table.ts). */
 
+import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { isRunning } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { isRecording } from "../../../model/members.ts";
@@ -7,7 +8,7 @@ import { ANNOTATION } from "../../../model/names.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
+import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../recovery/replaced-claims.ts";
 import { play, playedBy, replayRefusalOf } from "./player.ts";
@@ -51,7 +52,7 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
       return halted(
         facts,
         REASON.HaltedArchiveRefused,
-        `${candidate.pod} has the data of a restore that did not end. Restore again, or choose a master: ${toChoose(facts)}`,
+        `${candidate.pod} has the data of a restore that did not end. Restore again. ${toPreview(facts)}. To give up the rest of the restore, choose a master: ${toChoose(facts)}`,
       );
     const notices = passedOver(facts, candidate, archive, outcome);
     if (outcome === "pods") return saying(notices, withPods);
@@ -87,14 +88,15 @@ function awaitCheck(
   waitedMs: number,
 ): Step {
   const name = sourceName(facts.settings, source);
+  const toLook = ADVICE.seePodsFirst(facts.group).text;
   const without = `To start without that data: ${toChoose(facts, candidate.member === undefined ? candidate.pod : undefined)}`;
   const refusal = replayRefusalOf(replay);
   if (refusal !== undefined) {
     const help =
       source === "archive"
-        ? `To restore a good time: ${toRequest(facts, "TIME")}`
+        ? `To restore a good time, and give up the later writes: ${toRequest(facts, "TIME")}`
         : `Correct ${ANNOTATION.from} or the source, then delete the pods`;
-    return halted(facts, REASON.HaltedArchiveRefused, `${name} cannot be restored: ${refusal}. ${help}. ${without}`);
+    return halted(facts, REASON.HaltedArchiveRefused, `${name} cannot be restored: ${refusal}. ${toLook}. ${help}. ${without}`);
   }
   // A recorder that has outlived its Redis may still have the last writes.
   const recorders = facts.members.filter(({ archiver }) => archiver?.recording !== undefined);
@@ -104,5 +106,9 @@ function awaitCheck(
     return waiting(REASON.CheckingArchive, `redis-ha reads ${name} before it chooses a master`, actions);
   const who = hasKeys(candidate) ? `the adoption of ${candidate.pod}` : "the group has no data, and";
   const why = whyUnread(facts, replay, player?.pod.name ?? candidate.pod);
-  return waiting(REASON.ArchiveUnreachable, `${who} waits for ${name} (${ANNOTATION[source]}): ${why}. ${without}`, actions);
+  return waiting(
+    REASON.ArchiveUnreachable,
+    `${who} waits for ${name} (${ANNOTATION[source]}): ${why}. ${toLook}. ${without}`,
+    actions,
+  );
 }

@@ -6,7 +6,7 @@ import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } fr
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
+import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { rankForRecovery } from "../recovery/rank-for-recovery.ts";
 import { contentOf } from "./content.ts";
@@ -39,7 +39,7 @@ export function undoing(context: Context, restoration: Undoing): Step {
   const halt = halted(
     facts,
     REASON.HaltedArchiveRefused,
-    `${failure}. No pod is known to have complete data, and ${restoration.pod} may have a part of the restore.${byNewPod} ${again}. Or choose a master: ${toChoose(facts)}`,
+    `${failure}. No pod is known to have complete data, and ${restoration.pod} may have a part of the restore.${byNewPod} ${toPreview(facts)}. Each choice overwrites the data of the other pods. ${again}. Or choose a master: ${toChoose(facts)}`,
   );
   const asked = facts.masterService?.requests.promote;
   if (asked === undefined) return halt;

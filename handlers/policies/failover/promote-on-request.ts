@@ -17,6 +17,9 @@ import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 export const toChoose = ({ group, masterService }: GroupFacts, pod = "POD"): string =>
   ADVICE.chooseMaster(group.namespace, masterService?.name ?? "", pod).text;
 
+/** Returns the harmless step that a message gives before `toChoose`. */
+export const toPreview = ({ group }: GroupFacts, pod = "POD"): string => ADVICE.previewChoice(group, pod).text;
+
 export const promoteOnRequest: Policy = (context): Step => {
   const { facts, found } = context;
   const asked = facts.masterService?.requests.promote;

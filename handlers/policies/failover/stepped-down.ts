@@ -18,7 +18,7 @@ import {
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
-import { toChoose } from "./promote-on-request.ts";
+import { toChoose, toPreview } from "./promote-on-request.ts";
 import { begunPromotions } from "./proof.ts";
 import { fitForFailover, lostHistory } from "./successor.ts";
 
@@ -46,7 +46,7 @@ export const resume: Policy = (context): Step => {
     return { actions: facts.leading ? [{ kind: "resume", member }] : [], state: "masterless", stop: true };
   const message =
     `master ${nameOf(member)} was cut off from the other pods, and takes no writes until most sentinels reach it again or elect another pod. ` +
-    `Repair the network, or bring the missing pods back. If they are gone for good, run: ${toChoose(facts, member.pod.name)}`;
+    `Repair the network, or bring the missing pods back. ${toPreview(facts, member.pod.name)}. If they are gone for good, give up the writes that only they have: ${toChoose(facts, member.pod.name)}`;
   return { actions: [], notices: [{ reason: REASON.MasterSteppedDown, message }], state: "masterless" };
 };
 
@@ -87,6 +87,6 @@ export function waitForLastHistory(facts: GroupFacts, master: MemberFact | undef
   const { name } = master.pod;
   const message =
     `master ${nameOf(master)} does not answer. redis-ha does not promote ${listed(out.map(({ pod }) => pod.name))}, which were cut off or in a full sync and lack its writes. ` +
-    `If ${name} is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or give up these writes, and choose a master: ${toChoose(facts)}`;
+    `${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or give up these writes, and choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }

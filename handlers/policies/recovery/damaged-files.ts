@@ -62,10 +62,11 @@ function advice({ group }: GroupFacts, [best]: readonly Damaged[]): string {
   if (best === undefined) return "";
   const { pod, damage } = best;
   const command = ADVICE.repairFiles(group.namespace, pod.name, repairRequest(damage)).text;
+  const toRead = `Its log names the damage: ${ADVICE.readLog(group.namespace, pod.name).text}`;
   if (damage.keptBytes === 0)
-    return `No repair can keep any data. Restore a volume, or set the files of ${pod.name} aside and start it empty: ${command}`;
+    return `No repair can keep any data of ${pod.name}. ${toRead}. Restore a volume, or give up that data, set the files aside and start it empty: ${command}`;
   return (
-    `${pod.name} has the best data. A repair keeps ${damage.keptBytes} bytes, cuts off ${damage.cutBytes} bytes (${damage.cutPart}), ` +
+    `${pod.name} has the best data. ${toRead}. A repair keeps ${damage.keptBytes} bytes, cuts off ${damage.cutBytes} bytes (${damage.cutPart}), ` +
     `and leaves a copy of the damaged file on the volume. To repair it: ${command}`
   );
 }

@@ -5,7 +5,7 @@ import type { GroupFacts, PoolFact } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
 import type { RedisMember } from "../../../model/members.ts";
 import { isSibling } from "../../../model/volumes/pool.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
+import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { passedOverForRepair } from "./damaged-files.ts";
 import { isRepaired } from "./rank-for-recovery.ts";
 
@@ -28,7 +28,7 @@ export function awaitedClaim(facts: GroupFacts, up: readonly RedisMember[]): str
   const help = facts.members.some(({ pod }) => pod.volume === claim)
     ? "Let its pod start"
     : ADVICE.freePodForClaim(facts.group.namespace).text;
-  return `the PVC ${claim} has the newest data, and no server of the group runs on it. ${help}. To give up that data: ${toChoose(facts)}`;
+  return `the PVC ${claim} has the newest data, and no server of the group runs on it. ${help}. ${toPreview(facts)}. To give up that data: ${toChoose(facts)}`;
 }
 
 /** Leaves out the servers that have only loaded a claim which a master had left behind. They may have keys that it deleted. */

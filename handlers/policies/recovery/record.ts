@@ -16,7 +16,7 @@ import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { listed } from "../../../model/text/short.ts";
 import { SENTINELS } from "../../../model/timing.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
+import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { halted, NOTHING, type Policy } from "../policy.ts";
 
 /**
@@ -46,6 +46,6 @@ export const record: Policy = ({ facts, found, memory }) => {
   const pods = redisUp(facts).map(({ member, redis }) => `${member.pod.name} (${plural(redis.keys, "key")})`);
   const message =
     `Service ${service.name} has no record of a master. Sentinels that name ${address.ip} as the master: ${naming.length}; needed to restore the record: ${majority(facts)}. ` +
-    `Choose the master from ${listed(pods)} with: ${toChoose(facts)}`;
+    `${toPreview(facts)}. What only other pods have is lost. Choose the master from ${listed(pods)} with: ${toChoose(facts)}`;
   return halted(facts, REASON.HaltedRecordMissing, message);
 };

@@ -14,6 +14,7 @@ import {
   lostForMs,
   majority,
   majorityAnswers,
+  missedAnswer,
   monitoring,
   nameOf,
   type RedisMember,
@@ -28,12 +29,12 @@ import type { Memory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
-import { BOOTSTRAP, RECOVERY } from "../../../model/timing.ts";
+import { BOOTSTRAP, CAUSES, RECOVERY } from "../../../model/timing.ts";
 import { isRestartingToLoad } from "../../model/deferred-load.ts";
 import { CHECKS_OUTSIDERS, hasOwnData, mayBeOutside } from "../adoption/adopt.ts";
 import { saying, start } from "../archive/start.ts";
 import { startCandidateOf } from "../archive/start-sources.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
+import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { electable, resignedMaster } from "../failover/stepped-down.ts";
 import { hasMastersData, lostHistory } from "../failover/successor.ts";
 import { type Context, halted, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
@@ -202,7 +203,7 @@ function haltIfManual({ facts, best, record }: RankedOutage): Step | undefined {
     facts,
     REASON.HaltedManualRecovery,
     `recovery is manual. ${nameOf(best.member)} is the best choice for the master (${whyChosen(best, unlessReplaced(facts, record))}). ` +
-      `To promote this pod: ${toChoose(facts, best.member.pod.name)}`,
+      `${toPreview(facts, best.member.pod.name)}. To promote this pod, and give up what only other pods have: ${toChoose(facts, best.member.pod.name)}`,
   );
 }
 
@@ -267,7 +268,7 @@ function haltIfDataIsMissing(ranked: RankedOutage): Step | undefined {
   const haltStep = halted(
     facts,
     REASON.HaltedDataMissing,
-    `${found}, and ${missingData}. Bring the data back, or start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
+    `${found}, and ${missingData}. Bring the data back. ${toPreview(facts, best.member.pod.name)}. To give up that data, and start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
   );
   // A StatefulSet may create the pod with the data only after these pods are Ready.
   const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
@@ -284,7 +285,7 @@ function haltIfPerhapsEmptied(ranked: RankedOutage): Step | undefined {
     facts,
     REASON.HaltedSourcesDiffer,
     `the last master's RDB file on ${last} has no keys, and ${other} has older data with keys. ` +
-      `If clients have deleted these keys, start empty: ${toChoose(facts, last)} ; or to bring them back: ${toChoose(facts, other)}`,
+      `${toPreview(facts, last)}. If clients have deleted these keys, discard them and start empty: ${toChoose(facts, last)} ; or to bring them back: ${toChoose(facts, other)}`,
   );
   return { ...step, actions: [...step.actions, ...up.flatMap(readyWhileWaiting)] };
 }
@@ -366,10 +367,13 @@ function waitForSilentMaster({ facts, found, memory }: Context, silent: MemberFa
   // sentinels watch the master, because the policy `failover` reports that case.
   if (!majorityAnswers(facts) || (found.kind === "named" && votingSentinels(facts, found.address).length > 0)) return NOTHING;
   if (lostForMs(facts, memory.lostAt) < RECOVERY.reportMs) return NOTHING;
+  // The commands give up its writes. While Kubernetes finds no fault, the server may only be slow.
+  const seemsSound = silent.pod.nodeLost === undefined && !silent.pod.terminating;
+  if (seemsSound && missedAnswer(silent.redis, CAUSES.stallMs)) return NOTHING;
   const { name } = silent.pod;
   const message =
     `the last master ${nameOf(silent)} does not answer, but may still accept writes, so redis-ha promotes no other pod. ` +
-    `If ${name} is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or choose a master: ${toChoose(facts)}`;
+    `${ADVICE.forceDeletePod(facts.group.namespace, name).text}. Or choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }
 

@@ -76,10 +76,10 @@ const notCounted = (lost: readonly MemberFact[]): Notice => ({
 
 function notReplaced({ group }: GroupFacts, blocking: readonly MemberFact[]): Notice {
   const [name = ""] = blocking.map(({ pod }) => pod.name).sort();
-  const { node = "", volume } = blocking.find(({ pod }) => pod.name === name)?.pod ?? {};
+  const { volume } = blocking.find(({ pod }) => pod.name === name)?.pod ?? {};
   const local = volume === undefined ? "" : `. ${ADVICE.deleteLostClaim(group.namespace, volume).text}`;
   return {
     reason: REASON.PodNotReplaced,
-    message: `a StatefulSet does not replace ${places(blocking)}. If ${node} is off, run: ${ADVICE.forceDeletePod(group.namespace, name).text}${local}`,
+    message: `a StatefulSet does not replace ${places(blocking)}. ${ADVICE.forceDeletePod(group.namespace, name).text}${local}`,
   };
 }

@@ -152,7 +152,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     "broken",
     "group",
     /shop\/cache is halted: data is missing/,
-    /redis-ha status shop\/cache/,
+    /redis-ha promote shop\/cache/,
   ],
   ["masterless", () => ({ groups: [group("masterless")] }), "broken", "group", /has no master/, /--watch/],
   [

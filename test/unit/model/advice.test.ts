@@ -1,4 +1,5 @@
 /** Each piece of advice that changes something is followed by a test, or listed with the reason (test/advice/README.md). */
+
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -6,6 +7,7 @@ import { command, say } from "../../../model/advice/advice.ts";
 import { ADVICE, PIECES } from "../../../model/advice/catalogue.ts";
 import { setAnnotation } from "../../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../../model/names.ts";
+import { breachesIn } from "../../advice/risky.ts";
 import { UNFOLLOWED } from "../../advice/unfollowed.ts";
 
 const TESTS = join(import.meta.dirname, "../..");
@@ -26,6 +28,35 @@ test("only the catalogue builds commands for the user", () => {
   expect(
     sources.filter((file) => /shell`[^`]*\b(kubectl|redis-ha) /.test(readFileSync(join(TESTS, "..", file), "utf8"))),
   ).toEqual([]);
+});
+
+test("each piece whose command can lose data is marked", () => {
+  const canLose =
+    /--force(?! --cascade=orphan)|start-empty|delete pvc|\.promote\b|\.restore\b|REPAIR|replicaof|deluser|requirepass/;
+  const unmarked = Object.entries(PIECES).filter(([, { word, isRisky }]) => canLose.test(String(word)) && !isRisky);
+  // This one first lets the volume outlast its PVC.
+  expect(unmarked.map(([name]) => name)).toEqual(["deleteClaimKeepVolume"]);
+});
+
+// The scenarios check the messages that the policies join from several pieces.
+test.each([
+  ADVICE.forceDeletePod("shop", "a"),
+  ADVICE.giveUpLastPod("shop", "a"),
+  ADVICE.startOrGiveUpClaim(ADVICE.deleteClaim("shop", "data")),
+  ADVICE.upgradePlainRedis({ namespace: "shop", kind: "deployment", name: "cache" }, "redis", "redis:6.2"),
+  ADVICE.giveUpUser({ group: { namespace: "shop", cluster: "cache" }, pod: "a" }, "app"),
+])("$name begins with a command that only reads, and names the loss", ({ isRisky, commands, text }) => {
+  expect(isRisky).toBe(true);
+  expect(commands).toEqual([expect.stringMatching(/ (describe|get|getuser) /), expect.any(String)]);
+  expect(text).toMatch(/give up|lose|locks out/);
+});
+
+test("the rule finds a risky command that stands alone, comes first, or hides its loss", () => {
+  const [look, choose] = [ADVICE.seeStatus("cache").text, ADVICE.chooseMaster("shop", "cache", "a").text];
+  expect(breachesIn(`To give up the data: ${choose}`)).toHaveLength(1);
+  expect(breachesIn(`To give up the data: ${choose}. Or: ${look}`)).toHaveLength(1);
+  expect(breachesIn(`See ${look}. Then: ${choose}`)).toHaveLength(1);
+  expect(breachesIn(`See ${look}. To give up the data: ${choose}`)).toEqual([]);
 });
 
 const PLAIN = { open: true, port: 6379, isValkey: false };

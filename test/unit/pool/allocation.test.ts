@@ -155,7 +155,10 @@ test("doctor lists the unused siblings, and warns of the newest", async () => {
   const fixes = (pods: StoredPod[]): string[] =>
     unusedClaims({ groups: [], claims, pods } as unknown as Facts).map(({ mend }) => mend);
   expect(fixes(cluster.living())).toEqual([]);
-  expect(fixes([])).toEqual([expect.stringMatching(/^start the group again/), `kubectl -n shop delete pvc ${TWO}`]);
+  expect(fixes([])).toEqual([
+    expect.stringMatching(/^start the group again/),
+    expect.stringContaining(`kubectl -n shop delete pvc ${TWO}`),
+  ]);
   const pending = claims.map((one) => ({ ...one, spec: {}, status: { phase: "Pending" } }));
   expect(unusedClaims({ groups: [], claims: pending, pods: [] } as unknown as Facts).at(-1)?.message).toContain("no data");
 });
