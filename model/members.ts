@@ -12,7 +12,7 @@ import type {
   SentinelUp,
 } from "./facts.ts";
 import type { Memory } from "./memory.ts";
-import { PLACEHOLDER } from "./names.ts";
+import { INJECTED, PLACEHOLDER } from "./names.ts";
 import { FAILOVER, SENTINELS } from "./timing.ts";
 
 export interface RedisMember {
@@ -143,14 +143,33 @@ export function votingSentinels(facts: GroupFacts, address: Address): Monitoring
 }
 
 /**
+ * Whether the pod's status shows that its sentinel has run. The container first waits for its slot, as in a surge pod. One
+ * that keeps crashing may never have got as far as Sentinel.
+ */
+function showsSentinelRan({ started, slot, obstacle, hasRedis }: PodFact): boolean {
+  const keepsCrashing =
+    obstacle?.reason === "CrashLoopBackOff" && (!hasRedis || obstacle.container === INJECTED.sentinelContainer);
+  return started && slot !== undefined && !keepsCrashing;
+}
+
+/**
+ * The pods that have a vote. As in Sentinel itself, a sentinel gets it by running once, and keeps it while it is down or
+ * cut off (docs/design/voters.md). One witness is enough: its own answer, a peer, or the kubelet.
+ */
+export const sentinelsThatRan = readLast((facts: GroupFacts): readonly MemberFact[] => {
+  const peers = new Set<string | undefined>(monitoring(facts).flatMap(({ master }) => master.sentinels.map(({ ip }) => ip)));
+  return sentinelMembers(facts).filter(
+    ({ pod, sentinel }) => sentinel?.state === "up" || peers.has(pod.ip) || showsSentinelRan(pod),
+  );
+});
+
+/**
  * How many sentinels have a vote. Includes dead and unreachable sentinels, because Sentinel counts every peer that it
  * has ever seen (sentinel.c L4704).
  */
 export function voters(facts: GroupFacts): number {
   const counts = monitoring(facts).map(({ master }) => master.sentinels.length + 1);
-  // Skip a pod that still waits for its sentinel identity (slot), such as a surge pod. Its sentinel has never run.
-  const members = sentinelMembers(facts).filter(({ pod, sentinel }) => pod.slot !== undefined || sentinel?.state === "up");
-  return Math.max(1, members.length, ...counts);
+  return Math.max(1, sentinelsThatRan(facts).length, ...counts);
 }
 
 /** The votes that make a majority of all voters. */
@@ -159,11 +178,17 @@ export function majority(facts: GroupFacts): number {
 }
 
 /**
- * Sentinels that run, or may run later. Excludes a sentinel that has ended in a terminating pod, because the kubelet
- * does not restart it.
+ * Sentinels that run, or may run again. Excludes a sentinel that has ended in a terminating pod, because the kubelet
+ * does not restart it. A new pod on the last master's volume counts before it starts, so that a single other pod does not
+ * recover without that data.
  */
-export const livingSentinels = (facts: GroupFacts): MemberFact[] =>
-  sentinelMembers(facts).filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
+export const livingSentinels = readLast((facts: GroupFacts): readonly MemberFact[] => {
+  const ran = new Set(sentinelsThatRan(facts));
+  const lastVolume = facts.masterService?.record?.volume;
+  return sentinelMembers(facts)
+    .filter((member) => ran.has(member) || (lastVolume !== undefined && member.pod.volume === lastVolume))
+    .filter(({ pod, sentinel }) => !(pod.terminating && sentinel?.state === "refused"));
+});
 
 /** More than half of the living sentinels. Unlike `majority`, this does not count dead peers. */
 export function livingMajority(facts: GroupFacts): number {

@@ -1,5 +1,5 @@
 import type { GroupFacts } from "../../model/facts.ts";
-import { redisMembers, sentinelMembers } from "../../model/members.ts";
+import { redisMembers, sentinelsThatRan } from "../../model/members.ts";
 import type { SentinelSettings } from "../../model/plan.ts";
 
 /**
@@ -22,7 +22,7 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
  * sentinel could fail over a healthy master.
  */
 function identities(facts: GroupFacts): number {
-  const members = sentinelMembers(facts);
+  const members = sentinelsThatRan(facts);
   const slots = new Set(members.flatMap(({ pod }) => pod.slot ?? []));
   return Math.max(1, slots.size > 0 ? slots.size : members.filter(({ pod }) => !pod.terminating).length);
 }

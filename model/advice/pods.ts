@@ -3,7 +3,7 @@
 import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { change, command, look, say } from "./advice.ts";
-import { type AdvisedWorkload, inNamespace, setAnnotation } from "./kubectl.ts";
+import { type AdvisedWorkload, inNamespace, onWorkload, setAnnotation } from "./kubectl.ts";
 
 export const ON_PODS = {
   readLog: look((namespace: string, source: string) => inNamespace(namespace, shell`logs ${source}`)),
@@ -31,6 +31,10 @@ export const ON_PODS = {
   provideFittingNode: change(
     () => "add or uncordon a node that fits, or relax the pod's nodeSelector, affinity, tolerations or hostPort",
   ),
+  endOldPodFirst: change((workload: AdvisedWorkload) => {
+    const patch = JSON.stringify({ spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } });
+    return say`If the old pods take up all nodes that fit, let the rollout end one first, with maxUnavailable: 1 (also in your manifest): ${onWorkload(workload, "patch", shell`-p ${patch}`)}`;
+  }),
   raisePodPriority: change(() => "give the pods a higher priorityClassName, or add a node"),
   correctImage: change(() => "correct the image's name or imagePullSecrets, or check that the node reaches the registry"),
   // With OrderedReady, a pod does not return while a lower one is not Ready. Another order could delete each copy of the data.

@@ -80,6 +80,8 @@ export const REPLICATION = {
   handshakeMs: 10_000,
   /** A new master that takes writes without any replica is reported after this time. Small data is copied sooner. */
   firstCopyMs: 60_000,
+  /** A Redis that has refused connections for this long does not just restart. The kubelet's first back-off is 10 s. */
+  brokenMs: 15_000,
 } as const;
 
 /** How long a group may look incomplete or inconsistent while its pods are replaced. */

@@ -61,6 +61,30 @@ sideBySide("a stalled roll-out", 13, {
     await cache.expectMended(ADVICE.raiseQuota());
   },
 
+  async "one pod for each node"(cache) {
+    const apart = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "cache" } } };
+    const nodes = (await cache.kubectl("get", "nodes", "-o", "name")).split("\n").length;
+    await cache.start(
+      { pod: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } } } },
+      nodes,
+    );
+    await cache.change("rollout restart");
+    await follow(ADVICE.endOldPodFirst(cache.workload), cache.events);
+    await cache.untilRolledOut(nodes);
+    await cache.expectMended(ADVICE.endOldPodFirst(cache.workload));
+  },
+
+  async "a refused start in a StatefulSet"(space) {
+    const cache = space.other("statefulset");
+    await cache.start({}, 2);
+    await cache.apply({ server: { args: ["--maxmemory", "plenty"] }, spec: { replicas: 2 } });
+    await untilPrinted(cache.events, "StartRefused");
+    await cache.apply({ spec: { replicas: 2 } });
+    await follow(ADVICE.replaceWaitingPod(cache.namespace, "cache-1"), cache.events);
+    await cache.untilRolledOut(2);
+    await cache.expectMended(ADVICE.replaceWaitingPod(cache.namespace, "cache-1"));
+  },
+
   async "the image of a StatefulSet"(space) {
     const cache = space.other("statefulset");
     await cache.start({}, 2);

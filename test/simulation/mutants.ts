@@ -149,11 +149,7 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       // Disable the vote count, and also the earlier check for enough voters. That check would hide the mutant.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
-      change(
-        "handlers/policies/failover/failover.ts",
-        "if (watching.length < majority(facts)) return",
-        "if (watching.length < 1) return",
-      ),
+      change("handlers/policies/failover/failover.ts", "if (watching.length < votes) return", "if (watching.length < 1) return"),
     ],
   },
   {

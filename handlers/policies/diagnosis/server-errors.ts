@@ -6,10 +6,11 @@ import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { listed } from "../../../model/text/short.ts";
-import { NOTHING, type Policy } from "../policy.ts";
+import { type Context, NOTHING, type Policy } from "../policy.ts";
+import { withRolloutHelp } from "./what-helps.ts";
 
-export const serverErrors: Policy = ({ facts }) => {
-  const notices = [stopped(facts), unsaved(facts)].flatMap((notice) => notice ?? []);
+export const serverErrors: Policy = (context) => {
+  const notices = [stopped(context), unsaved(context.facts)].flatMap((notice) => notice ?? []);
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
 
@@ -23,13 +24,14 @@ function errorMatters({ pod, redis, sentinel }: MemberFact): boolean {
   return pod.containerEnded || !missedAnswer(server);
 }
 
-function stopped({ members }: GroupFacts): Notice | undefined {
+function stopped(context: Context): Notice | undefined {
+  const { members } = context.facts;
   const [first, ...others] = members.filter((member) => errorMatters(member) && (member.pod.lastError ?? "") !== "");
   if (first === undefined) return undefined;
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return {
     reason: REASON.StartRefused,
-    message: `pod ${first.pod.name}${more} does not start: ${first.pod.lastError}`,
+    message: withRolloutHelp(`pod ${first.pod.name}${more} does not start: ${first.pod.lastError}`, context, first.pod),
     pods: [first.pod.name],
   };
 }

@@ -18,7 +18,7 @@ import { CAUSES } from "../../../model/timing.ts";
 import type { Context, Policy } from "../policy.ts";
 import { withValue } from "./limits.ts";
 import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf, stallsAt } from "./progress.ts";
-import { helpFor, wordsOf } from "./what-helps.ts";
+import { helpFor, withRolloutHelp, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
 const WAITS: ReadonlySet<Reason> = new Set([
@@ -116,7 +116,7 @@ function ofPods(
   if (member === undefined || (!isReported(member) && isExplained(context, member))) return undefined;
   const { pod } = member;
   if (!isReported(member) && facts.podEvents?.get(pod.uid) === "unread") return undefined;
-  const { kind, words, help } = causeOf(facts, member, progress.get(pod.uid));
+  const { kind, words, help } = causeOf(context, member, progress.get(pod.uid));
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
   const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
   return {
@@ -136,7 +136,8 @@ export const VAGUE: ReadonlySet<string> = new Set([
 
 const hasRun = ({ reason }: Obstacle): boolean => reason === "ContainersNotReady" || reason === "CrashLoopBackOff";
 
-function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | undefined): Cause {
+function causeOf(context: Context, member: MemberFact, progress: PodProgress | undefined): Cause {
+  const { facts } = context;
   const { pod } = member;
   const { namespace } = facts.group;
   if (pod.terminating) {
@@ -156,12 +157,10 @@ function causeOf(facts: GroupFacts, member: MemberFact, progress: PodProgress | 
     const all =
       typeof event === "object" ? { ...event, ...(hasRun(obstacle) && container !== undefined ? { container } : {}) } : obstacle;
     const help = helpFor(all, pod, namespace);
-    // A server that has run may have the only data.
-    const mayBeKept = pod.ofStatefulSet === true && !pod.started;
     return {
       kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
       words: wordsOf(all),
-      help: mayBeKept ? `${help}. ${ADVICE.replaceWaitingPod(namespace, pod.name).text}` : help,
+      help: withRolloutHelp(help, context, pod),
     };
   }
   const isSilent = redis === undefined || (pod.hasSentinel && member.sentinel?.state !== "up");

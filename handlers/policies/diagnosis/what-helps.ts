@@ -2,11 +2,13 @@
 
 import { adviceForWords } from "../../../model/advice/by-words.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { workloadIn } from "../../../model/advice/kubectl.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { INJECTED } from "../../../model/names.ts";
 import { EXPORTER } from "../../../model/settings/exporter.ts";
 import type { Obstacle } from "../../../model/status/causes.ts";
 import { MIB } from "../../../model/status/pod-remarks.ts";
+import type { Context } from "../policy.ts";
 
 /** Half of the limit is left for buffers, and for the pages that a snapshot copies. */
 export function moreMemory({ memoryLimit }: PodFact): string {
@@ -33,6 +35,31 @@ export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, 
   if (reason === "ContainersNotReady") return ADVICE.inspectProbes(namespace, pod.name).text;
   if (reason === "CrashLoopBackOff" && container !== undefined) return ADVICE.readLastLog(namespace, pod.name, container).text;
   return ADVICE.readPodEvents(namespace, pod.name).text;
+}
+
+/** The scheduler's words for a node that another pod of the same workload may take up. */
+const ONE_POD_PER_NODE = /anti-affinity|free ports/;
+
+/** Adds to a text about a pod that does not start what else its rollout needs to go on. */
+export function withRolloutHelp(text: string, { facts, found }: Context, pod: PodFact): string {
+  const { namespace } = facts.group;
+  const hasOtherMaster = found.kind === "confirmed" && found.member.pod.uid !== pod.uid;
+  const plus = (more: string): string => `${text.replace(/\.$/, "")}. ${more}`;
+  // Without a master, a server that has run may have the only data.
+  if (pod.ofStatefulSet === true)
+    return hasOtherMaster || !pod.started ? plus(ADVICE.replaceWaitingPod(namespace, pod.name).text) : text;
+  const oldPods = facts.members.filter(
+    ({ pod: other }) =>
+      other.workload?.name === pod.workload?.name &&
+      other.revision !== pod.revision &&
+      other.started &&
+      !other.terminating &&
+      !other.ended,
+  );
+  // The only old pod would end before another has its data.
+  const canSparePod = hasOtherMaster && pod.workload?.kind === "deployment" && oldPods.length > 1;
+  const lacksNode = ONE_POD_PER_NODE.test(pod.obstacle?.message ?? "");
+  return canSparePod && lacksNode ? plus(ADVICE.endOldPodFirst(workloadIn(namespace, pod.workload)).text) : text;
 }
 
 /** Such as `container redis: ImagePullBackOff: Back-off pulling image "redis:77"`. */

@@ -14,11 +14,12 @@ import {
   monitoring,
   nameOf,
   ownRedis,
+  type RedisMember,
   redisUp,
   sameAddress,
   sentinelElecting,
   sentinelLeadsFailover,
-  sentinelMembers,
+  sentinelsThatRan,
   votingSentinels,
 } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
@@ -30,6 +31,7 @@ import { FAILOVER } from "../../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step, waitingForFailover } from "../policy.ts";
 import { awaitedBeforeVoting, idleSentinels } from "../sentinels/new-voters.ts";
 import { wayOf } from "./attempts.ts";
+import { tooFewVoters, votesNeeded } from "./missing-voters.ts";
 import { toChoose } from "./promote-on-request.ts";
 import { begunPromotions, reasonToReplace } from "./proof.ts";
 import { electable, resignedMaster, waitForLastHistory } from "./stepped-down.ts";
@@ -51,10 +53,12 @@ export const failover: Policy = (context): Step => {
   if (elected !== undefined) return elected;
   const partitioned = waitForOtherSide(context, found.address);
   if (partitioned !== undefined) return partitioned;
-  if (why === undefined) return unproven(context, found.member, found.address.ip);
+  const [chosen] = candidates;
+  if (why === undefined) return unproven(context, found.member, found.address, chosen);
   if (!facts.leading) return { actions: [], state: "masterless" };
-  if (candidates.length === 0) return waitForLastHistory(facts, found.member); // or `recover` decides
-  if (watching.length < majority(facts)) return tooFewVoters(unavailable(found, why), watching.length, majority(facts));
+  if (chosen === undefined) return waitForLastHistory(facts, found.member); // or `recover` decides
+  const votes = votesNeeded(context, found.address, chosen);
+  if (watching.length < votes) return tooFewVoters(context, unavailable(found, why), found.address, chosen);
   if (mustAwaitElection(context))
     return waitingForFailover(REASON.WaitingForSentinel, "a sentinel runs an election. redis-ha waits for its result");
   if (facts.at < memory.promoteNotBefore) {
@@ -73,13 +77,12 @@ export const failover: Policy = (context): Step => {
   const way = canLead ? wayOf(memory.promotionsTried, facts.settings) : "votes";
   // If a replica is already promoted, do not ask Sentinel: SENTINEL FAILOVER could pick another replica.
   if (way === "ask" && begun.length === 0) return askSentinel(context, message);
-  const allSentinelsWatch = sentinelMembers(facts).every((one) => watching.some(({ member }) => member === one));
+  const allSentinelsWatch = sentinelsThatRan(facts).every((one) => watching.some(({ member }) => member === one));
   if (byAnnotation && !allSentinelsWatch)
     return waitingForFailover(
       REASON.WaitingForSentinel,
       `${message}; ${listed(begun.map(({ member }) => nameOf(member)))} was promoted, but redis-ha cannot configure every sentinel now. redis-ha waits until Sentinel names the new master`,
     );
-  const chosen = candidates[0];
   return {
     actions: [
       {
@@ -87,10 +90,10 @@ export const failover: Policy = (context): Step => {
         cause: "failover",
         candidates: candidates.map(({ member }) => member),
         old: found.address,
-        votes: byAnnotation ? 0 : majority(facts),
+        votes: byAnnotation ? 0 : votes,
         epoch: highestEpoch(facts) + 1,
         others: redisUp(facts)
-          .filter(({ member, redis }) => member !== chosen?.member && redis.role === "replica")
+          .filter(({ member, redis }) => member !== chosen.member && redis.role === "replica")
           .map(({ member }) => member),
         sentinels: watching.map(({ member }) => member),
         // A hello message normally announces the new master. Use SENTINEL MONITOR instead after failed tries, or with
@@ -197,24 +200,18 @@ function mayServe(member: MemberFact | undefined): boolean {
   return redis !== undefined && (redis.role === "master" || redis.loading);
 }
 
-function unproven(context: Context, member: MemberFact | undefined, ip: string): Step {
+function unproven(context: Context, member: MemberFact | undefined, lost: Address, best: RedisMember | undefined): Step {
   const { facts, memory } = context;
   // The policy `resume` has said why this master waits.
   if (resignedMaster(context) !== undefined) return NOTHING;
   // Do not report a short silence: a reconnect may still succeed.
   if (lostForMs(facts, memory.lostAt) < FAILOVER.reportMs) return { actions: [], state: "masterless" };
-  const message = `master ${member === undefined ? ip : nameOf(member)} does not answer, but may still run. redis-ha waits until Sentinel declares it down`;
+  const problem = `master ${member === undefined ? lost.ip : nameOf(member)} does not answer, but may still run`;
+  const lacksVotes = votingSentinels(facts, lost).length < majority(facts);
+  if (lacksVotes && best !== undefined && lostForMs(facts, memory.lostAt) >= FAILOVER.missingVotersMs)
+    return tooFewVoters(context, problem, lost, best);
+  const message = `${problem}. redis-ha waits until Sentinel declares it down`;
   return { actions: [], notices: [{ reason: REASON.WaitingForSentinel, message }], state: "masterless" };
-}
-
-/**
- * Reports that too few sentinels can vote. A vote request would only raise the epoch and delay the sentinels' own
- * election, so none is sent. Meanwhile the policy `sentinels` makes new sentinels monitor the master, which lets them
- * vote.
- */
-function tooFewVoters(problem: string, watching: number, needed: number): Step {
-  const message = `${problem}. A failover needs the votes of ${needed} sentinels, and only ${watching} can vote. Start the missing sentinels`;
-  return { actions: [], notices: [{ reason: REASON.FailoverImpossible, message }], state: "masterless" };
 }
 
 /** Reports that only the votes of new sentinels could replace the master, and which pods those sentinels wait for. */

@@ -1,6 +1,6 @@
 /** Tells a state that passes by itself, as in a roll-out or a scaling, from one that needs a repair. Pure. */
 import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
-import { missedAnswer, sentinelMembers, voters } from "../../../model/members.ts";
+import { missedAnswer, sentinelsThatRan, voters } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { listed } from "../../../model/text/short.ts";
 import { CAUSES, STATUS } from "../../../model/timing.ts";
@@ -46,7 +46,7 @@ function awaitedStep(facts: GroupFacts, down: readonly PodFact[], isRecent: bool
     const silent = new Set(facts.members.filter(isSilent).map(({ pod }) => pod.uid));
     return down.every(({ uid }) => silent.has(uid)) ? `an answer of ${names}` : `the pods that start, end or catch up: ${names}`;
   }
-  return isRecent && voters(facts) > Math.max(1, sentinelMembers(facts).length)
+  return isRecent && voters(facts) > Math.max(1, sentinelsThatRan(facts).length)
     ? "the next new pod, or after a scale-down for the sentinels to forget the removed pods"
     : undefined;
 }

@@ -27,7 +27,7 @@ import { NOTHING, type Policy, type Step } from "../policy.ts";
 import { extendedMaxLagS, replicasBusy } from "./busy-replicas.ts";
 import { minReplicasOfMaster, standingMinReplicas } from "./replica-count.ts";
 import { stuckReplicas } from "./stuck-replicas.ts";
-import { neededReplicas } from "./without-replica.ts";
+import { neededReplicas, withoutBrokenReplicas } from "./without-replica.ts";
 
 /**
  * Makes the replicas follow the confirmed master, and reconnects replicas that are stuck on a dead connection. Does
@@ -157,7 +157,8 @@ export const configure: Policy = ({ facts, found, memory }): Step => {
   const current = standingMinReplicas(facts, found);
   const bySize = minReplicasFor(counted, {});
   const smallerSince = bySize < current ? (memory.smallerSince ?? facts.at) : undefined;
-  const next = neededReplicas(facts, found, nextMinReplicas(facts, found, current, bySize, smallerSince));
+  const strict = nextMinReplicas(facts, found, current, bySize, smallerSince);
+  const next = withoutBrokenReplicas(facts, found, neededReplicas(facts, found, strict), bySize);
   const size = next === bySize ? counted : sizeFor(next);
   const maxLagS = extendedMaxLagS(facts, found);
   const actions: Action[] = [];

@@ -12,8 +12,8 @@ import {
   masterMayBeChanging,
   memberAt,
   type RedisMember,
-  sentinelMembers,
   sentinelsReaching,
+  sentinelsThatRan,
 } from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -52,7 +52,7 @@ function isUndisputed(facts: GroupFacts, { member }: RedisMember): boolean {
   const address = addressOf(member);
   if (address === undefined || masterMayBeChanging(facts)) return false;
   const reaching = sentinelsReaching(facts, address).filter(({ sentinel }) => sentinel.master !== undefined);
-  return reaching.length === sentinelMembers(facts).length;
+  return reaching.length === sentinelsThatRan(facts).length;
 }
 
 /** Its pod can be reached, but its server is silent. */

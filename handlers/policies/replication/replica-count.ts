@@ -71,7 +71,7 @@ export function minReplicasOfMaster(facts: GroupFacts, master: RedisMember, need
 export function standingMinReplicas(facts: GroupFacts, master: RedisMember): number {
   const own = minReplicasOf(master.redis);
   if (!demandsCopies(master)) return own;
-  const members = redisMembers(facts);
+  const members = redisMembers(facts).filter(({ pod }) => pod.started);
   const ofOthers = members
     .flatMap((member) => (member === master.member ? [] : (lastAnswer(member) ?? [])))
     .map((redis) => minReplicasOf(redis));

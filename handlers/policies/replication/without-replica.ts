@@ -7,6 +7,7 @@ import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import {
   addressOf,
   livingMajority,
+  majority,
   masterMayBeChanging,
   ownRedis,
   type RedisMember,
@@ -34,6 +35,23 @@ export function neededReplicas(facts: GroupFacts, master: RedisMember, strict: n
   if (!mayLower(facts, master)) return strict;
   const rivals = redisMembers(facts).filter((member) => member !== master.member && couldBeElected(member, master.redis));
   return Math.min(strict, Math.max(rivals.length, countedByRedis(master).length));
+}
+
+/**
+ * Lowers `needed` if the master lacks replicas only because their Redis does not start. A replica proves that its pod is on
+ * the master's side of any partition. For such a pod its sentinel proves that (docs/design/voters.md).
+ * @param bySize the number that the size of the group asks for
+ */
+export function withoutBrokenReplicas(facts: GroupFacts, master: RedisMember, needed: number, bySize: number): number {
+  const address = addressOf(master.member);
+  if (address === undefined || userDemandsReplicas(master) || isEnding(master.member) || masterMayBeChanging(facts))
+    return needed;
+  const reaching = sentinelsReaching(facts, address).filter(({ sentinel }) => sentinel.master !== undefined);
+  const broken = reaching.filter(
+    ({ member: { pod, redis } }) => !pod.terminating && redis?.state === "refused" && redis.forMs >= REPLICATION.brokenMs,
+  );
+  if (broken.length === 0 || reaching.length < majority(facts)) return needed;
+  return Math.min(needed, Math.max(bySize - broken.length, countedByRedis(master).length));
 }
 
 function mayLower(facts: GroupFacts, { member, redis }: RedisMember): boolean {

@@ -14,6 +14,7 @@ import {
   sameAddress,
   sentinelElecting,
   sentinelMembers,
+  sentinelsThatRan,
   sentinelsUp,
   votingSentinels,
 } from "../../../model/members.ts";
@@ -268,7 +269,9 @@ interface DeadEntry {
  * address, or the sentinel at that address has a new identity.
  */
 export function deadEntries(facts: GroupFacts): DeadEntry[] {
-  const living = new Set(facts.members.filter(({ pod }) => !pod.ended && pod.ip !== undefined).map(({ pod }) => pod.ip));
+  // A pod that cannot start may have got the address of a dead peer.
+  const hasRun = ({ pod, sentinel, redis }: MemberFact): boolean => pod.started || (sentinel ?? redis)?.state !== "refused";
+  const living = new Set(facts.members.filter((member) => !member.pod.ended && hasRun(member)).map(({ pod }) => pod.ip));
   const identities = new Map(sentinelsUp(facts).map(({ member, sentinel }) => [member.pod.ip, sentinel.myId]));
   const former = ({ ip, runId }: PeerSeen): boolean => runId !== "" && identities.has(ip) && identities.get(ip) !== runId;
   return monitoring(facts).flatMap(({ member, sentinel, master }) =>
@@ -327,7 +330,7 @@ function sentinelsAgree({ facts, found }: Context): boolean {
   );
   // Ignore sentinels that have never started, so that a Pending pod cannot delay the removal of dead peers for hours.
   // The removal is urgent: sentinels send the group's password to any pod that reuses a dead peer's address.
-  const present = sentinelMembers(facts).filter(({ pod }) => pod.started);
+  const present = sentinelsThatRan(facts).filter(({ pod }) => pod.started);
   return (
     knowAllReplicas && agreed.length === watching.length && watching.length >= Math.max(present.length, livingMajority(facts))
   );

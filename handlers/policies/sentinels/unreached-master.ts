@@ -1,7 +1,7 @@
 /** Reports sentinels that answer, but do not reach the running master. Such a group cannot fail over by itself. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
-import { majority, sameAddress, sentinelMembers, sentinelsUp } from "../../../model/members.ts";
+import { majority, sameAddress, sentinelsThatRan, sentinelsUp } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { SENTINELS } from "../../../model/timing.ts";
@@ -12,7 +12,7 @@ const REACHED: Step = { actions: [], memory: { unreached: undefined } };
 export const unreachedMaster: Policy = ({ facts, found, memory }) => {
   if (found.kind !== "confirmed") return REACHED;
   const answering = sentinelsUp(facts);
-  const needed = Math.min(majority(facts), sentinelMembers(facts).length);
+  const needed = Math.min(majority(facts), sentinelsThatRan(facts).length);
   const views = answering.map(({ sentinel: { master } }) =>
     sameAddress(master?.address, found.address) ? master?.flags : undefined,
   );
