@@ -1,4 +1,4 @@
-/** Reads how many pods a group's workloads want, while the group has too few pods or misses its last master's volume. */
+/** Reads how many pods a group's workloads want, while the group has too few pods or starts while a volume has none. */
 import { isNotFound, lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { PersistentVolumeClaim } from "../../kube/types.ts";
@@ -39,7 +39,8 @@ export function lookUpScale(options: Options): (facts: GroupFacts) => ScaleFacts
   return (facts) => {
     const pods = facts.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended && !pod.orphan).length;
     const missing = masterWithoutPod(facts);
-    const isNeeded = facts.leading && (missing !== undefined || pods < (facts.settings.replicas ?? 0));
+    const mayHaveIdleClaim = facts.claims !== undefined && (pods < facts.claims.length || facts.pool !== undefined);
+    const isNeeded = facts.leading && (missing !== undefined || mayHaveIdleClaim || pods < (facts.settings.replicas ?? 0));
     const maxAgeMs = missing === undefined ? LOOKUP_MS.scale : LOOKUP_MS.scaleInOutage;
     const answer = lookup.of(isNeeded ? { occasion: `${pods} ${missing?.uid}`, maxAgeMs, read: () => read(missing) } : undefined);
     if (answer === "unread") return { workloads, unstarted: missing && "unread" };
