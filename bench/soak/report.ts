@@ -17,11 +17,12 @@ const BEGIN = "<!-- results: npm run soak -- --json FILE --table THIS -->";
 const END = "<!-- end of results -->";
 
 export function writeReport(file: string, results: SoakResults): void {
-  replaceBetween(file, [BEGIN, END], report(results));
+  replaceBetween(file, [BEGIN, END], report(results, []));
 }
 
-export function report({ about, episodes, handlers }: SoakResults): string {
-  const parts = [circumstances(about), groupsTable(episodes), faultsTable(episodes), handlersTable(handlers)];
+/** @param details what matters only for this run, so the docs leave it out */
+export function report({ about, episodes, handlers }: SoakResults, details: readonly string[] = [faultsTable(episodes)]): string {
+  const parts = [circumstances(about), groupsTable(episodes), ...details, handlersTable(handlers)];
   const broken = episodes.flatMap(({ number, groups }) =>
     groups.filter(isBroken).map((one) => `- episode ${number}, ${one.kind}: ${whatBroke(one)}`),
   );
@@ -80,13 +81,12 @@ function handlersTable(handlers: SoakResults["handlers"]): string {
     .map((flat, at) => [
       String(at + 1),
       `${flat.minutes} min`,
-      `${flat.rssFrom} → ${flat.rssTo} MiB, peak ${flat.rssMost}`,
-      `${flat.rssPerHour} MiB/h ${flat.memoryFlat ? "✓" : "✗"}`,
+      `${flat.rssFrom} → ${flat.rssTo} MiB, peak ${flat.rssMost} ${flat.memoryFlat ? "✓" : "✗"}`,
       `${flat.socketsFrom} → ${flat.socketsTo} ${flat.connectionsFlat ? "✓" : "✗"}`,
     ]);
   if (rows.length === 0) return "No redis-ha process ran long enough to measure its memory.";
-  const legend = `✓ means that the slope adds up to at most ${MAX_GROWTH_MIB} MiB in the measured time, and that at most ${MAX_SOCKETS_MORE} more sockets are open at its end.`;
-  return `${table(["handlers process", "measured for", "resident memory", "slope", "open sockets"], rows)}\n\n${legend}`;
+  const legend = `✓ means that the memory's trend adds up to at most ${MAX_GROWTH_MIB} MiB in the measured time, and that at most ${MAX_SOCKETS_MORE} more sockets are open at its end.`;
+  return `${table(["handlers process", "measured for", "resident memory", "open sockets"], rows)}\n\n${legend}`;
 }
 
 const ms = (value: number): string => (value >= 10_000 ? `${(value / 1000).toFixed(1)} s` : `${Math.round(value)} ms`);
