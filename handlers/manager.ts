@@ -133,13 +133,17 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
   let oldAliases: OldAliases | undefined;
+  let abandoned: ReturnType<typeof watchAbandoned> | undefined;
   const common = { kube, log, memory, pace, labelSelector: LABEL.cluster };
   const pods = watchObjects<Pod>({
     ...common,
     path: PATH.pods(inNamespace),
     used: usedOfPod,
     labelSelector: LABEL.instance,
-    onEvent: (_, pod) => onPod(pod),
+    onEvent: (type, pod) => {
+      onPod(pod);
+      if (type === "DELETED") abandoned?.wake();
+    },
     onSync: (all) => all.forEach(onPod),
     onRestart: restarted("Pod"),
   });
@@ -302,7 +306,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   failedCreates = new FailedCreates({ kube, log, reporter, leading, isRunning, ...scope });
   const isComplete = ({ metadata }: Service): boolean =>
     memory.isComplete(metadata?.namespace ?? "", metadata?.labels?.[LABEL.cluster]);
-  const abandoned = watchAbandoned({
+  abandoned = watchAbandoned({
     kube,
     reporter,
     log,

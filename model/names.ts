@@ -109,8 +109,13 @@ export const MARK = {
    * type back to ClusterIP only if this mark exists.
    */
   exposed: `${PREFIX}exposed`,
-  /** On a Service that was taken over (`master-service`): its old selector, as JSON. */
+  /** On a Service that was taken over (`master-service`): the user's own selector, as JSON. */
   originalSelector: `${PREFIX}original-selector`,
+  /**
+   * The webhook writes this when the user first changes `originalSelector`: its value at the takeover. Only pods that this one
+   * selects can give or get the group's data, because a later selector may lead to another Redis.
+   */
+  firstSelector: `${PREFIX}first-selector`,
   /** On a Service that was taken over: "true" if it is not the master Service, and only follows it. */
   follows: `${PREFIX}follows-master`,
   /** On a headless Service that follows: the host name that the plain pod had in it, such as `cache-0`. */
@@ -118,6 +123,12 @@ export const MARK = {
   /** On a Service that was taken over: "true" if the original Service had publishNotReadyAddresses. */
   originalPublish: `${PREFIX}original-publish-not-ready`,
 } as const;
+
+/**
+ * A saved selector (MARK.originalSelector) with more labels than this is ignored, to limit memory use. The memory
+ * budget counts only the annotation's text, and the parsed selector is ten times as large.
+ */
+export const MAX_ORIGINAL_LABELS = 64;
 
 /** With this annotation, the owner of a Service says whether it is to follow the master, or to keep all pods. */
 export const LEADS_TO = { key: `${PREFIX}leads-to`, master: "master", allPods: "all-pods" } as const;

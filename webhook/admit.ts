@@ -9,7 +9,7 @@ import { type InjectResult, injectPod } from "./pod/pod.ts";
 import { mayShareVolume, originalClaimOf } from "./pod/pool.ts";
 import type { InjectContext } from "./pod/view.ts";
 import type { ReviewRequest, ReviewVerdict } from "./review.ts";
-import { checkScale, scaledResource } from "./scale.ts";
+import { checkScale, HANDLERS, scaledResource } from "./scale.ts";
 import { sizeProblem } from "./size-limits.ts";
 import { injectWorkload } from "./workload/workload.ts";
 import { readWorkload } from "./workload/workload-reader.ts";
@@ -85,7 +85,7 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
   if (asObject(object) === undefined) return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no object` };
   if (context.namespace === "") return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no namespace` };
   const before = sizeProblem(oldObject, kind.kind) === undefined ? oldObject : undefined;
-  if (isService) return keepSelector(object, before);
+  if (isService) return keepSelector(object, before, HANDLERS.test(request.userInfo?.username ?? ""));
   return isPod ? injectPod(object, context) : injectWorkload(object, { ...context, oldObject: before });
 }
 

@@ -30,7 +30,7 @@ export function scaledResource({ resource, subResource, operation }: ReviewReque
 const NOTHING: InjectResult = { operations: [], warnings: [], errors: [], auditAnnotations: {} };
 const UNCHECKED = `redis-ha could not read the workload, so it checked nothing. Its webhook needs the role ${SCALE_ROLE} here`;
 const NOT_ASKED = "the handlers of redis-ha can scale only an annotated Deployment, to the number that it waits for";
-const HANDLERS = new RegExp(`^system:serviceaccount:[^:]+:(${HANDLERS_ACCOUNT}$|${handlersName(undefined)}-)`);
+export const HANDLERS = new RegExp(`^system:serviceaccount:[^:]+:(${HANDLERS_ACCOUNT}$|${handlersName(undefined)}-)`);
 
 /** @param stored the Deployment or StatefulSet; undefined if it could not be read */
 export function checkScale(request: ReviewRequest, stored: JsonObject | undefined, context: InjectContext): InjectResult {

@@ -5,6 +5,7 @@ import type { PersistentVolumeClaim } from "../../kube/types.ts";
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
 import type { ScaleFacts, UnstartedVolume } from "../../model/workloads/other-controllers.ts";
+import { workloadInName } from "../../model/workloads/pod-names.ts";
 import { placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -50,13 +51,10 @@ export function lookUpScale(options: Options): (facts: GroupFacts) => ScaleFacts
 }
 
 async function readUnstarted({ kube, group }: Options, { pod, volume = "" }: MasterRecord): Promise<UnstartedVolume | undefined> {
-  const place = placeInStatefulSet(pod);
-  // The pod of a Deployment is named DEPLOYMENT-HASH-SUFFIX.
-  const name: WorkloadName = place
-    ? { kind: "StatefulSet", name: place.set }
-    : { kind: "Deployment", name: pod.replace(/-\w+-\w+$/, "") };
-  const workload = await readWorkload(kube, group.namespace, name).catch(ifAbsent);
+  const name = workloadInName(pod);
+  const workload = name && (await readWorkload(kube, group.namespace, name).catch(ifAbsent));
   if (workload === undefined) return undefined;
+  const place = workload.kind === "StatefulSet" ? placeInStatefulSet(pod) : undefined;
   const neededReplicas = place ? place.ordinal - workload.firstOrdinal + 1 : 1;
   if (workload.replicas >= neededReplicas) return undefined;
   const claim = await kube.get<PersistentVolumeClaim>(PATH.persistentVolumeClaims(group.namespace, volume)).catch(ifAbsent);

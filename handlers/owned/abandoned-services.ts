@@ -20,7 +20,8 @@ import { LABEL, PREFIX } from "../../model/names.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { listed } from "../../model/text/short.ts";
 import { originalOf as originalClaim } from "../../model/volumes/pool.ts";
-import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
+import { workloadInName } from "../../model/workloads/pod-names.ts";
+import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Reporter } from "../../report/report.ts";
@@ -47,12 +48,14 @@ export interface AbandonedOptions {
   readonly budgetsOf: (namespace: string) => Budgets;
   /** the pause between two checks; default 5 s */
   readonly everyMs?: number;
-  /** how long a group must have been without pods; default 10 s */
+  /** how long a group must have been without pods, unless its workload runs without redis-ha; default 10 s */
   readonly withoutPodsMs?: number;
 }
 
 const EVERY_MS = 5000;
 const WITHOUT_PODS_MS = 10_000;
+/** Clients wait for the plain pod of a workload that has left its group, and no watch shows that pod. So it is polled for a while. */
+const PLAIN_POD = { everyMs: 250, forMs: 120_000 } as const;
 /** The number of pods that one request lists. It is small, because a tenant's pod can be a megabyte in size. */
 const PAGE = 10;
 /** No further page is requested after this many outsiders were found. */
@@ -77,32 +80,6 @@ interface ListedOutsider {
   readonly name: string | undefined;
   readonly address: Address | undefined;
   readonly owner: AddressOwner;
-}
-
-/**
- * The maximum length of a generated pod name. Kubernetes truncates the prefix `DEPLOYMENT-HASH-` if necessary, and then
- * appends five random characters.
- */
-const MAX_POD_NAME_LENGTH = 63;
-const WHOLE_NAME = /^(.+)-[a-z0-9]{5,10}-[a-z0-9]{5}$/;
-/**
- * Matches a pod name with a truncated pod-template-hash. The hash uses only the characters 4-9 and bcdf. The pattern
- * requires three of them, so that it does not mistake the end of the Deployment's name for a hash.
- */
-const SHORTENED_NAME = /^(.+)-[4-9bcdf]{3,10}-?[a-z0-9]{5}$/;
-
-/**
- * Derives a Deployment's name from the name of its pod. Returns undefined if the pod is not from a Deployment, or if
- * the Deployment's name is longer than 54 characters.
- */
-export function deploymentOf(pod: string): string | undefined {
-  return (pod.length === MAX_POD_NAME_LENGTH ? SHORTENED_NAME : WHOLE_NAME).exec(pod)?.[1];
-}
-
-function workloadOf(pod: string): WorkloadName | undefined {
-  const [deployment, set] = [deploymentOf(pod), placeInStatefulSet(pod)?.set];
-  if (deployment !== undefined) return { kind: "Deployment", name: deployment };
-  return set === undefined ? undefined : { kind: "StatefulSet", name: set };
 }
 
 /** The labels of the pods that a Service of redis-ha may lead to. */
@@ -141,13 +118,15 @@ function listedOutsider(pod: Pod, listedAt: number): ListedOutsider {
 
 /**
  * Regularly looks for master Services whose group has no pods, and restores their selectors. Acts only while this
- * process is the leader. stop() resolves when the last check has ended.
+ * process is the leader. wake() starts a check at once. stop() resolves when the last check has ended.
  */
-export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<void> } {
+export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(): Promise<void> } {
   const { kube, log, leading } = options;
   const stopping = new AbortController();
-  /** for each Service UID: the time at which a check first found the group without pods */
-  const abandonedSince = new Map<string, number>();
+  const { everyMs = EVERY_MS, withoutPodsMs = WITHOUT_PODS_MS } = options;
+  let pause = new AbortController();
+  /** for each Service UID: when a check first found the group without pods, and when the next check is due */
+  const checks = new Map<string, { readonly since: number; dueAt: number }>();
 
   /** Returns the Services whose selector still names a pod of their group, although the group has no pods. */
   function abandoned(): Service[] {
@@ -166,7 +145,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
     const now = performance.now();
     const found = abandoned();
     const uids = new Set(found.map(uidOf));
-    for (const uid of abandonedSince.keys()) if (!uids.has(uid)) abandonedSince.delete(uid);
+    for (const uid of checks.keys()) if (!uids.has(uid)) checks.delete(uid);
     // Check the namespaces in parallel, so that pods that do not answer delay only their own namespace.
     const byNamespace = Map.groupBy(found, ({ metadata }) => metadata?.namespace);
     await Promise.all(
@@ -177,22 +156,31 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   }
 
   async function look(service: Service, now: number): Promise<void> {
-    const since = abandonedSince.get(uidOf(service)) ?? now;
-    abandonedSince.set(uidOf(service), since);
-    if (now - since < (options.withoutPodsMs ?? WITHOUT_PODS_MS) || stopping.signal.aborted || !leading()) return;
-    await followWorkload(service).catch((error: unknown) => {
+    const check = checks.get(uidOf(service)) ?? { since: now, dueAt: now };
+    checks.set(uidOf(service), check);
+    if (now < check.dueAt || stopping.signal.aborted || !leading()) return;
+    checkAgain(service, everyMs);
+    await followWorkload(service, now - check.since).catch((error: unknown) => {
       if (!isConflict(error) && !isNotFound(error))
         log.warn({ err: error, service: service.metadata?.name }, "a Service without a group could not be given back");
     });
   }
 
-  async function followWorkload(service: Service): Promise<void> {
+  function checkAgain(service: Service, inMs: number): void {
+    const check = checks.get(uidOf(service));
+    if (check !== undefined) check.dueAt = performance.now() + inMs;
+  }
+
+  async function followWorkload(service: Service, abandonedMs: number): Promise<void> {
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const record = recordOf(service);
-    const owner = record && workloadOf(record.pod);
+    const owner = record && workloadInName(record.pod);
     if (record === undefined || owner === undefined) return;
     const workload = await findWorkload(kube, namespace, owner);
     if (workload?.group === labels[LABEL.cluster]) return;
+    const hasLeft = workload !== undefined && !workload.mentionsRedisHa;
+    if (!hasLeft && abandonedMs < withoutPodsMs) return;
+    if (hasLeft && workload.replicas > 0 && abandonedMs < PLAIN_POD.forMs) checkAgain(service, PLAIN_POD.everyMs);
     // A deleted workload may come back and need its record. Only a pod that came after its last master can have replaced it.
     const isSuccessor = ({ metadata }: Pod): boolean =>
       workload !== undefined || new Date(metadata?.creationTimestamp ?? 0).getTime() > Date.parse(record.since);
@@ -224,7 +212,7 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
   function withhold(service: Service, reason: Reason, message: string): void {
     const { namespace = "", labels: { [LABEL.cluster]: cluster = "" } = {} } = service.metadata ?? {};
     options.reporter.report({ reason, message, namespace, cluster, involved: [refOf("v1", "Service", service.metadata)] });
-    abandonedSince.delete(uidOf(service));
+    checkAgain(service, withoutPodsMs + everyMs);
   }
 
   async function findOutsiders(namespace: string, selector: Labels, { isSuccessor }: Former): Promise<ListedOutsider[]> {
@@ -310,19 +298,28 @@ export function watchAbandoned(options: AbandonedOptions): { stop(): Promise<voi
 
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
+      pause = new AbortController();
       if (leading()) await round();
-      else abandonedSince.clear();
-      await sleep(options.everyMs ?? EVERY_MS, undefined, { signal: stopping.signal, ref: false }).catch(() => undefined);
+      else checks.clear();
+      const dueInMs = [...checks.values()].reduce((least, { dueAt }) => Math.min(least, dueAt - performance.now()), everyMs);
+      // Each round reads all pods and Services, so neither wake() nor a check gets one sooner than this.
+      const leastMs = Math.min(everyMs, PLAIN_POD.everyMs);
+      await Promise.all([wait(leastMs, stopping.signal), wait(Math.max(leastMs, dueInMs), pause.signal)]);
     }
   }
   const running = run();
   return {
+    wake: () => pause.abort(),
     stop: async () => {
       stopping.abort();
+      pause.abort();
       await running;
     },
   };
 }
+
+const wait = (ms: number, signal: AbortSignal): Promise<void> =>
+  sleep(ms, undefined, { signal, ref: false }).catch(() => undefined);
 
 const uidOf = ({ metadata }: Service): string => metadata?.uid ?? "";
 

@@ -5,10 +5,10 @@
 import type { Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
-import { ANNOTATION, LABEL, MANAGED_BY, masterServiceName } from "../../model/names.ts";
+import { ANNOTATION, LABEL, MANAGED_BY, MAX_ORIGINAL_LABELS, masterServiceName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
-import { MAX_ORIGINAL_LABELS, ownerOf, serviceFact } from "../service/service-fact.ts";
+import { ownerOf, serviceFact } from "../service/service-fact.ts";
 import type { Rival } from "../watch/rivals.ts";
 
 /** The possible names of the master Service: the one in the annotation, then the default. */
@@ -26,7 +26,7 @@ const ANOTHER = `name another Service in ${ANNOTATION.masterService}, or remove 
  * The message for two cases: another group already has the Service, or another group has priority for it (`yieldsTo`).
  * Both cases use the same text, because each change of the text would cause one more Event.
  */
-const usedBy = (cluster: string, remedy: string): string => `the group ${cluster} uses it; ${remedy}`;
+const usedBy = (cluster: string): string => `the group ${cluster} uses it`;
 
 /** The input for deciding whether a group may use an existing Service as its master Service. */
 export interface Asked {
@@ -45,20 +45,30 @@ export interface Asked {
 /** Returns why a Service cannot become the group's master Service, with a remedy. Returns undefined if it can. */
 export function objection(asked: Asked): string | undefined {
   const { group, service, pods, endpointsByHand } = asked;
-  const { name = "", namespace } = service.metadata ?? {};
-  const owner = ownerOf(service);
   const another = otherRemedy(asked);
-  if (owner !== undefined && owner !== group.cluster) return usedBy(owner, another);
-  if (namespace === "default" && name === "kubernetes") return `it leads to the Kubernetes API; ${another}`;
-  if (service.spec?.type === "ExternalName") return `its type is ExternalName, so it cannot lead to pods; ${another}`;
-  if (Object.keys(service.spec?.selector ?? {}).length > MAX_ORIGINAL_LABELS)
-    return `its selector has more than ${MAX_ORIGINAL_LABELS} labels, so redis-ha could not restore it; ${another}`;
-  if (endpointsByHand) return `it has no selector, and its endpoints were made by hand; ${another}`;
+  const unfit = whyUnfit(service, group, endpointsByHand);
+  if (unfit !== undefined) return `${unfit}; ${another}`;
   const port = pods.find(({ hasRedis }) => hasRedis)?.port;
   if (port !== undefined && !leadsToPort(service, pods))
     return `none of its ports leads to port ${port} of the Redis pods; give it such a port, or ${another}`;
   return consents(asked) || selectsWorkload(asked) ? undefined : lacksConsent(asked);
 }
+
+/** Why a Service cannot lead to the master, whatever its ports are; undefined: it can. */
+export function whyUnfit(service: Service, group: GroupId, endpointsByHand = false): string | undefined {
+  const { name = "", namespace } = service.metadata ?? {};
+  const owner = ownerOf(service);
+  const labels = Object.keys(service.spec?.selector ?? {}).length;
+  if (owner !== undefined && owner !== group.cluster) return usedBy(owner);
+  if (namespace === "default" && name === "kubernetes") return "it leads to the Kubernetes API";
+  if (service.spec?.type === "ExternalName") return "its type is ExternalName, so it cannot lead to pods";
+  if (labels > MAX_ORIGINAL_LABELS)
+    return `its selector has more than ${MAX_ORIGINAL_LABELS} labels, so redis-ha could not restore it`;
+  return endpointsByHand ? ENDPOINTS_BY_HAND : undefined;
+}
+
+export const ENDPOINTS_BY_HAND = "it has no selector, and its endpoints were made by hand";
+export const WITHOUT_CONSENT = "another application may use it, since it does not name the group";
 
 const otherRemedy = ({ byAnnotation }: Asked): string =>
   byAnnotation ? ANOTHER : `delete the Service, or name another one in ${ANNOTATION.masterService}`;
@@ -68,7 +78,7 @@ export function lacksConsent(asked: Asked): string | undefined {
   if (consents(asked)) return undefined;
   const { group, service } = asked;
   const name = service.metadata?.name ?? "";
-  return `another application may use it, since it does not name the group; ${ADVICE.giveServiceToGroup(group, name).text}. Else ${otherRemedy(asked)}`;
+  return `${WITHOUT_CONSENT}; ${ADVICE.giveServiceToGroup(group, name).text}. Else ${otherRemedy(asked)}`;
 }
 
 /**
@@ -146,7 +156,7 @@ export function unusable(service: Service, pods: readonly PodFact[]): string | u
  */
 export function yieldsTo(rivals: readonly Rival[], hasMasterService: boolean): string | undefined {
   const rival = rivals.find(({ byDefault }) => byDefault) ?? (hasMasterService ? rivals[0] : undefined);
-  return rival === undefined ? undefined : usedBy(rival.cluster, ANOTHER);
+  return rival === undefined ? undefined : `${usedBy(rival.cluster)}; ${ANOTHER}`;
 }
 
 /** Like `leadsToPort`, but a headless Service that lists only other ports, such as an exporter's, does not count. */

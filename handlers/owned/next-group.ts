@@ -12,7 +12,7 @@ import { NO_MASTER_YET } from "./service-specs.ts";
 import { recordAnnotations } from "./take-over.ts";
 
 /** The marks that describe the user's Service. All others belong to the former group. */
-const OF_SERVICE: readonly string[] = [MARK.originalSelector, MARK.originalPublish, MARK.podHostname];
+const OF_SERVICE: readonly string[] = [MARK.originalSelector, MARK.firstSelector, MARK.originalPublish, MARK.podHostname];
 
 export interface NextGroup {
   readonly cluster: string;

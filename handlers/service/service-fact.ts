@@ -5,7 +5,7 @@ import { asCarriedRecord, MAX_CARRIED } from "../../model/adoption/carried.ts";
 import { parseRestoration } from "../../model/archive/restore.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
-import { LABEL, MARK, REQUEST } from "../../model/names.ts";
+import { LABEL, MARK, MAX_ORIGINAL_LABELS, REQUEST } from "../../model/names.ts";
 import { isTime } from "../../model/status/timeline.ts";
 import { withoutInvisible } from "../../model/text/invisible.ts";
 import { copyOf } from "../../model/text/short.ts";
@@ -104,17 +104,15 @@ function parse(text: string | undefined): unknown {
   }
 }
 
-/**
- * A saved selector (MARK.originalSelector) with more labels than this is ignored, to limit memory use. The memory
- * budget counts only the annotation's text, and the parsed selector is ten times as large.
- */
-export const MAX_ORIGINAL_LABELS = 64;
-
 function asSelector(value: unknown): Record<string, string> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   const labels = Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string");
   return labels.length > MAX_ORIGINAL_LABELS ? undefined : Object.fromEntries(labels);
 }
+
+/** The selector that a user's Service had when it was taken over. */
+export const firstSelector = ({ metadata: { annotations = {} } = {} }: Service): Record<string, string> | undefined =>
+  asSelector(parse(annotations[MARK.firstSelector] ?? annotations[MARK.originalSelector]));
 
 /** How many former masters the master Service stores. */
 export const HISTORY_LENGTH = 20;

@@ -18,7 +18,7 @@ import { isJobPod } from "../../model/workloads/job-pods.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import { readWorkload } from "../lookups/workloads.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
-import { serviceFact } from "../service/service-fact.ts";
+import { firstSelector } from "../service/service-fact.ts";
 import { hasNoSandbox } from "./address-state.ts";
 import { serverMemory } from "./server-memory.ts";
 
@@ -116,7 +116,7 @@ export class WorkloadRefs {
   outsiders(pods: readonly Pod[], service: Service | undefined, signal = new AbortController().signal): Promise<OutsiderPods> {
     const namespace = pods[0]?.metadata?.namespace;
     if (namespace === undefined) return Promise.resolve({ pods: [], selector: undefined });
-    const original = service === undefined ? undefined : serviceFact(service)?.originalSelector;
+    const original = service === undefined ? undefined : firstSelector(service);
     // This method is deliberately not async. An async method would keep `pods` and `service` in memory while it waits.
     const others = [selectorText({ matchLabels: original ?? {} }), earlierPodsOf(pods)];
     const port = TABLE.port.parse(pods[0]?.metadata?.annotations?.[ANNOTATION.port] ?? "");

@@ -131,7 +131,7 @@ spec:
         'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master',
         'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried',
         'redis-ha.io/tuning',
-        'redis-ha.io/pod-hostname',
+        'redis-ha.io/pod-hostname', 'redis-ha.io/first-selector',
         'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
     # The changed keys that the handlers may not write. Removing load-balancer-source-ranges is allowed, because a
     # Service with that annotation cannot become ClusterIP. cloud.google.com/neg is allowed with the value that GKE adds
@@ -159,7 +159,7 @@ spec:
       expression: variables.oldAnnotations[?'redis-ha.io/original-selector'].orValue('')
     # Whether the annotation original-selector holds the Service's old selector. CEL cannot parse JSON, so the
     # expression splits the text at commas. That is safe, because labels contain no commas or quotes.
-    # The limit of 64 labels is MAX_ORIGINAL_LABELS in handlers/service/service-fact.ts.
+    # The limit of 64 labels is MAX_ORIGINAL_LABELS in model/names.ts.
     - name: recordsOldSelector
       expression: >-
         variables.oldSelector.size() == 0 ? variables.original == '{}' : variables.oldSelector.size() <= 64 &&

@@ -1,9 +1,10 @@
 import { queryObjects } from "node:v8";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { workloadFact } from "../../../handlers/lookups/workloads.ts";
-import { deploymentOf, isOutsider, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
+import { isOutsider, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, Pod, Service } from "../../../kube/types.ts";
+import { deploymentInName } from "../../../model/workloads/pod-names.ts";
 import { silentLog } from "../../../report/log.ts";
 import type { Occurrence } from "../../../report/report.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
@@ -44,9 +45,9 @@ const outsider = (more: Pod["metadata"] = {}, phase = "Running"): Pod => ({
 });
 
 test("the name of a pod contains the name of its Deployment", () => {
-  expect(deploymentOf("legacy-7d4b9c6f8-x2x5z")).toBe("legacy");
-  expect(deploymentOf("my-old-redis-7d4b9c6f8-x2x5z")).toBe("my-old-redis");
-  for (const other of ["store-0", "store-12", "cache", "my-store-0"]) expect(deploymentOf(other)).toBeUndefined();
+  expect(deploymentInName("legacy-7d4b9c6f8-x2x5z")).toBe("legacy");
+  expect(deploymentInName("my-old-redis-7d4b9c6f8-x2x5z")).toBe("my-old-redis");
+  for (const other of ["store-0", "store-12", "cache", "my-store-0"]) expect(deploymentInName(other)).toBeUndefined();
 });
 
 /** Returns a Deployment name of this length, and a name that Kubernetes could generate for one of its pods. */
@@ -57,11 +58,11 @@ function named(length: number): { name: string; pod: string } {
 
 test.each([46, 47, 50, 54])("a Deployment name of %i characters is found in the shortened name of its pod", (length) => {
   const { name, pod } = named(length);
-  expect(deploymentOf(pod)).toBe(name);
+  expect(deploymentInName(pod)).toBe(name);
 });
 
 test.each([55, 57, 58, 63])("a Deployment name of %i characters is not mistaken for a shorter one", (length) => {
-  expect(deploymentOf(named(length).pod)).toBeUndefined();
+  expect(deploymentInName(named(length).pod)).toBeUndefined();
 });
 
 describe("selectorBack", () => {
@@ -100,6 +101,7 @@ test("an outsider runs, is not terminating, and has no key of redis-ha", () => {
 
 describe("watchAbandoned", () => {
   let api: FakeApi;
+  let wake = (): void => undefined;
   let stop: (() => Promise<void>) | undefined;
   beforeEach(async () => {
     api = await startFakeApi();
@@ -113,9 +115,9 @@ describe("watchAbandoned", () => {
   const stored = (): Service => api.objects.get(path) as Service;
   const patches = (): string[] => api.seen.filter((line) => line.startsWith("PATCH"));
 
-  function start({ pods = [] as Pod[], leading = true, withoutPodsMs = 0 } = {}): Occurrence[] {
+  function start({ pods = [] as Pod[], leading = true, withoutPodsMs = 0, everyMs = 20 } = {}): Occurrence[] {
     const reports: Occurrence[] = [];
-    stop = watchAbandoned({
+    ({ stop, wake } = watchAbandoned({
       kube: api.kube,
       reporter: { report: (occurrence) => void reports.push(occurrence) },
       log: silentLog(),
@@ -123,9 +125,9 @@ describe("watchAbandoned", () => {
       services: () => [stored()],
       pods: () => pods,
       budgetsOf: () => ({}),
-      everyMs: 20,
+      everyMs,
       withoutPodsMs,
-    }).stop;
+    }));
     return reports;
   }
 
@@ -192,6 +194,26 @@ describe("watchAbandoned", () => {
     await vi.waitFor(() => expect(stored().spec?.selector).toEqual({ app: "legacy" }), { timeout: 50_000 });
   });
 
+  test("a workload that has left its group gets its Service as soon as its plain pod runs", async () => {
+    putObjects();
+    api.drop(PATH.pods("shop", "legacy-5c5c5c5c5-abcde"));
+    const pods = [injected("Running")];
+    start({ pods, withoutPodsMs: 3_600_000, everyMs: 3_600_000 });
+    pods.pop();
+    wake();
+    await vi.waitUntil(() => api.seen.filter((line) => line.includes("/pods")).length > 1);
+    api.put(PATH.pods("shop", "legacy-5c5c5c5c5-abcde"), outsider() as never);
+    await vi.waitFor(() => expect(stored().spec?.selector).toEqual({ app: "legacy" }));
+  });
+
+  test("a deleted workload has time to come back", async () => {
+    api.put(path, service() as never);
+    api.put(PATH.pods("shop", "next"), outsider({ name: "next", creationTimestamp: "2026-11-23T12:00:00Z" }) as never);
+    start({ withoutPodsMs: 3_600_000 });
+    await vi.waitUntil(() => api.seen.filter((line) => line.includes("/deployments/")).length > 2);
+    expect(patches()).toEqual([]);
+  });
+
   test("a Service that redis-ha made is not led to several plain pods", async () => {
     putObjects();
     delete stored().metadata?.annotations?.["redis-ha.io/original-selector"];
@@ -208,7 +230,6 @@ describe("watchAbandoned", () => {
     { why: "a pod of the group is there", pods: [injected("Running")] },
     { why: "a pod of the group is coming", pods: [injected("Pending")] },
     { why: "this process does not lead", leading: false },
-    { why: "the waiting time is not over", withoutPodsMs: 60_000 },
     { why: "the workload still has the annotation", annotations: { "redis-ha.io/cluster": "cache" } },
     { why: "there is no outsider", lacks: PATH.pods("shop", "legacy-5c5c5c5c5-abcde") },
     { why: "the workload is gone", lacks: PATH.deployments("shop", "legacy") },

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { firstSelector } from "../../../handlers/service/service-fact.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { admit } from "../../../webhook/admit.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
@@ -24,9 +25,9 @@ function service(selector: Record<string, string> | undefined, parts: Parts = {}
   };
 }
 
-function update(next: JsonObject, old: JsonObject) {
+function update(next: JsonObject, old: JsonObject, username = "a-user") {
   const kind = { group: "", version: "v1", kind: "Service" };
-  const request = parseReview(review(next, { kind, operation: "UPDATE", oldObject: old }));
+  const request = parseReview(review(next, { kind, operation: "UPDATE", oldObject: old, userInfo: { username } }));
   if ("problem" in request) throw new Error(request.problem);
   const admission = admit(request, contextAt());
   return { ...admission, object: apply(next, admission) };
@@ -82,5 +83,27 @@ test("the user's original keys stay if the selector has them, and the handlers c
   const parts = { annotations: { [MARK.master]: record("aaaaaaaaaa"), [MARK.originalSelector]: JSON.stringify(original) } };
   const old = service({ ...OURS, app: "cache" }, parts);
   for (const selector of [original, { ...OURS, ...original }]) expect(update(service(selector, parts), old).object).toEqual(old);
-  expect(update(old, service({ ...OURS, ...original }, parts)).outcome).toBe("unchanged");
+  const handlers = "system:serviceaccount:redis-ha-system:redis-ha";
+  expect(update(old, service({ ...OURS, ...original }, parts), handlers).outcome).toBe("unchanged");
+});
+
+const V1 = { app: "cache", version: "v1" };
+const takenWithV1 = { annotations: { [MARK.master]: record("aaaaaaaaaa"), [MARK.originalSelector]: JSON.stringify(V1) } };
+
+test.for([
+  ["merges a new value in", { ...OURS, ...V1, version: "v2" }, { app: "cache", version: "v2" }],
+  ["writes the whole selector", { ...V1, version: "v2" }, { app: "cache", version: "v2" }],
+  ["removes a label", { ...OURS, app: "cache" }, { app: "cache" }],
+  ["renames a label", { ...OURS, app: "cache", release: "v1" }, { app: "cache", release: "v1" }],
+])("a release that %s is recorded for the way back", ([, selector, recorded]) => {
+  const { object } = update(service(selector, takenWithV1), service({ ...OURS, ...V1 }, takenWithV1));
+  expect(object.spec.selector).toEqual({ ...OURS, app: "cache" });
+  expect(JSON.parse(object.metadata.annotations[MARK.originalSelector])).toEqual(recorded);
+  const { object: later } = update({ ...object, spec: { selector: { app: "other" } } }, object);
+  expect(firstSelector(later)).toEqual(V1);
+});
+
+test.for([{ ...OURS, ...V1, added: "label" }, {}])("the selector %j leaves the record as it is", (selector) => {
+  const old = service({ ...OURS, ...V1 }, takenWithV1);
+  expect(update(service(selector, takenWithV1), old).object).toEqual(old);
 });
