@@ -5,6 +5,7 @@
 
 import type { CarriedRecord } from "./adoption/carried.ts";
 import type { Comparison, Workload } from "./adoption/comparison.ts";
+import type { UserServiceFacts } from "./adoption/services.ts";
 import type { ArchiverStatus } from "./archive/archiver.ts";
 import type { Restoration } from "./archive/restore.ts";
 import type { Unread } from "./lookup.ts";
@@ -38,6 +39,8 @@ export interface PodFact extends ServerMemory {
   readonly labels?: Readonly<Record<string, string>>;
   /** `spec.hostname` */
   readonly hostname?: string;
+  /** `spec.subdomain`: the headless Service in which it has that name */
+  readonly subdomain?: string | undefined;
   readonly ip: string | undefined;
   readonly port: number;
   /** names of the container ports whose number is `port`; a Service may refer to the port by name */
@@ -356,19 +359,6 @@ export interface OutsiderFact extends ServerMemory {
   readonly hasTls?: true;
 }
 
-export interface LeftOutService {
-  readonly name: string;
-  readonly why: string;
-}
-
-/** A user's Service that selects a replica to which clients write. */
-export interface WayToReplica {
-  readonly name: string;
-  readonly isHeadless: boolean;
-  /** it is not meant for replicas, and has no other pods that would lose their clients */
-  readonly mayFollow: boolean;
-}
-
 export interface ClaimFact {
   readonly name: string;
   readonly createdAt: number;
@@ -384,7 +374,7 @@ export interface ClaimFact {
  */
 export type PauseState = "possible" | "abandoned" | "ended";
 
-export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
+export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserServiceFacts {
   readonly group: GroupId;
   /** when these facts were read, by the monotonic clock `steadyNow`; use it to compute durations */
   readonly at: number;
@@ -415,8 +405,6 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
   readonly userRecord?: UserRecord | undefined;
   /** the `PodFact.revision` of the workload's template; read only while the pods declare different users */
   readonly currentRevision?: string | Unread | undefined;
-  /** in an adoption: the Services of the plain Redis that cannot follow the master; absent: nobody looks for them */
-  readonly leftOutServices?: readonly LeftOutService[] | Unread | undefined;
   /** the group's servers ask for a password */
   readonly hasPassword?: boolean;
   /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
@@ -433,8 +421,6 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts {
   readonly endpoints: readonly string[];
   /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */
   readonly podEvents?: ReadonlyMap<string, Obstacle | Unread> | undefined;
-  /** absent: no client goes on writing to a replica */
-  readonly waysToReplica?: readonly WayToReplica[] | Unread | undefined;
   readonly failedCreate?: FailedCreate | undefined;
   /** absent: the places of the pods are not judged */
   readonly placement?: PlacementFacts | undefined;

@@ -1,7 +1,9 @@
 /** Defines the state that decide() keeps between the rounds of a group's loop. Losing this state does no harm. */
 
+import type { ServicesMemory } from "./adoption/services.ts";
 import type { Address } from "./facts.ts";
 import type { RecentOffsets } from "./servers/caught-up.ts";
+import type { ClientErrors, Disconnections } from "./servers/client-errors.ts";
 import type { CopiesMemory } from "./servers/full-syncs.ts";
 import type { CausesMemory } from "./status/causes.ts";
 import type { SpreadMemory, Survival } from "./workloads/survival.ts";
@@ -100,8 +102,10 @@ export interface Memory extends CausesMemory, CopiesMemory {
   };
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
-  /** by the run ID of each server that has refused a write */
-  readonly answeredErrors?: ReadonlyMap<string, AnsweredErrors>;
+  readonly services?: ServicesMemory;
+  readonly clientErrors?: ClientErrors;
+  /** by pod UID */
+  readonly disconnections?: ReadonlyMap<string, Disconnections>;
   /** since when no archiver records, in a group with an archive and a master */
   readonly unrecordedSince?: number | undefined;
   /** what a restore has waited for in the last round, and since when */
@@ -135,14 +139,6 @@ export function freshMemory(at: number): Memory {
     moved: undefined,
     fullSyncCounts: undefined,
   };
-}
-
-/** What the policy `strayWriters` remembers of one server. */
-export interface AnsweredErrors {
-  /** its count of READONLY errors when they were last dealt with */
-  readonly count: number;
-  /** the first and the last disconnection since the last quiet time */
-  readonly series?: { readonly since: number; readonly last: number };
 }
 
 export interface WantedChange {

@@ -1,6 +1,7 @@
 /** The plan of a round: its actions, which only handlers/act/ carries out, and its notices. */
 
 import type { Difference } from "./adoption/comparison.ts";
+import type { ReturnServiceAction, TakeServiceAction } from "./adoption/services.ts";
 import type { Order } from "./archive/archiver.ts";
 import type { Restoration } from "./archive/restore.ts";
 import type { Address, MemberFact, Monitored, OutsiderFact, PodFact, RedisUp } from "./facts.ts";
@@ -315,17 +316,12 @@ export interface CutAction {
   readonly master: Address;
 }
 
-/** Closes the connections whose writes a replica has refused. */
-export interface DisconnectWritersAction {
-  readonly kind: "disconnect-writers";
+/** Closes all connections of a replica's clients, or those whose last command was a write. */
+export type DisconnectAction = {
   readonly member: MemberFact;
-  /** how many connections the replica has */
-  readonly clients: number;
-  /** false: the errors have gone on since an earlier action */
+  /** false: its clients were disconnected a moment ago too */
   readonly isFirst: boolean;
-  /** if no connection shows a write, those of at least this age are closed that are in use; absent: none is */
-  readonly staleAgeMs?: number;
-}
+} & ({ readonly kind: "disconnect-all" } | { readonly kind: "disconnect-writers"; readonly withScripts: boolean });
 
 /** Evicts a pod from a crowded node or zone, and records that on the master Service. */
 export interface EvictAction {
@@ -418,7 +414,9 @@ export type Action =
   | MarkServiceAction
   | UnpauseAction
   | CutAction
-  | DisconnectWritersAction
+  | DisconnectAction
+  | TakeServiceAction
+  | ReturnServiceAction
   | EvictAction
   | RecordMovesAction
   | RecordClaimsAction

@@ -18,7 +18,7 @@ export { LAG } from "./timing/lag.ts";
 // The slow reads of a group, and its writes to Deployments.
 export { ARGO_CD_MS, LOOKUP_MS, WRITE_AGAIN_MS } from "./timing/lookups.ts";
 // The names of headless Services, and writes that reach a replica.
-export { NAMES } from "./timing/names.ts";
+export { NAMES, SERVICES } from "./timing/names.ts";
 // When a silent pod is given up, and how the node agent ends the connections to it.
 export { GIVE_UP, SWEEP } from "./timing/node-agent.ts";
 // The Lease of the leader, and the rounds that run on a timer.

@@ -1,8 +1,10 @@
 /** Foresees what an adoption does to the Services of the files, by the rules of the handlers. Pure. */
-import { isForWriting, SELECTS_OTHERS } from "../../handlers/owned/further-services.ts";
+
 import { listsPort, selectsWorkload } from "../../handlers/owned/master-service.ts";
 import { servesThrough } from "../../handlers/owned/other-pods.ts";
 import { leftOutMessage } from "../../handlers/policies/adoption/left-out-services.ts";
+import { isForWriting, SELECTS_OTHERS } from "../../handlers/policies/services/wanted.ts";
+import { userService } from "../../handlers/service/user-service.ts";
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";
@@ -43,7 +45,7 @@ function ofService(service: Service, { namespace, workload, pod }: Adopted, othe
     kind: "changes",
     text: `Service ${name} keeps all its pods. Clients that write must use Service ${masterServiceName(cluster)}`,
   };
-  if (name === replicasServiceName(cluster) || !isForWriting(service, [pod], wasAlone)) return keepsPods;
+  if (name === replicasServiceName(cluster) || !isForWriting(userService(service), wasAlone)) return keepsPods;
   const isSelected = ({ metadata }: Pod): boolean =>
     selects({ matchLabels: service.spec?.selector ?? {} }, metadata?.labels ?? {});
   const hasOthers = others.some((other) => isSelected(other) && servesThrough(service, other));

@@ -8,11 +8,12 @@ import { copySettings } from "./copy-settings.ts";
 import { copyUsers } from "./copy-users.ts";
 import { cut } from "./cut.ts";
 import { grow, renewDeadline } from "./deployments.ts";
-import { disconnectWriters } from "./disconnect-writers.ts";
+import { disconnect } from "./disconnect-clients.ts";
 import { dismissWorkers } from "./dismiss-workers.ts";
 import { evict, recordMoves } from "./evict.ts";
 import { fence } from "./fence.ts";
 import { breakCopy, tuneCopies } from "./full-syncs.ts";
+import { returnService, takeService } from "./further-services.ts";
 import { handover } from "./handover.ts";
 import { claim, markPod, markService, recordClaims, recordTuning, restoreRecord } from "./marks.ts";
 import { pause, unpause } from "./pause.ts";
@@ -85,7 +86,8 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   forget: { run: forget, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restart-sentinel": { run: restartSentinel, phase: "parallel", changesRoles: false, retry: "next-round" },
   cut: { run: cut, phase: "parallel", changesRoles: false, retry: "next-round" },
-  "disconnect-writers": { run: disconnectWriters, phase: "parallel", changesRoles: false, retry: "next-round" },
+  "disconnect-all": { run: disconnect, phase: "parallel", changesRoles: false, retry: "next-round" },
+  "disconnect-writers": { run: disconnect, phase: "parallel", changesRoles: false, retry: "next-round" },
   unmonitor: { run: unmonitor, phase: "parallel", changesRoles: true, retry: "next-round" },
   replicate: { run: replicate, phase: "parallel", changesRoles: true, retry: "next-round" },
 
@@ -98,6 +100,8 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "record-claims": { run: recordClaims, phase: "background", changesRoles: false, retry: "next-round" },
   "record-tuning": { run: recordTuning, phase: "background", changesRoles: false, retry: "next-round" },
   "give-slot": { run: giveSlot, phase: "background", changesRoles: false, retry: "next-round" },
+  "take-service": { run: takeService, phase: "background", changesRoles: false, retry: "next-round" },
+  "return-service": { run: returnService, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-pod": { run: markPod, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-service": { run: markService, phase: "background", changesRoles: false, retry: "next-round" },
 };

@@ -164,6 +164,7 @@ function outdatesMark(kind: Action["kind"], outcome: ActResult["outcome"] | unde
 /** Actions of one kind can run at the same time for different subjects. */
 function subjectOf(action: Action): string {
   if ("deployment" in action) return action.deployment.name;
+  if ("service" in action) return action.service.name;
   return "pod" in action ? (action.pod?.uid ?? "") : "";
 }
 

@@ -21,6 +21,7 @@ import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { decide } from "../policies/decide.ts";
 import { leavingMaster } from "../policies/workloads/leaving.ts";
 import { SecretUsersReader } from "../secrets/secret-users.ts";
+import { userServices } from "../service/user-service.ts";
 import { CarryOut } from "./carry-out.ts";
 import { Comparisons } from "./comparisons.ts";
 import { GroupNotifier } from "./notifier.ts";
@@ -310,6 +311,7 @@ export class Group {
       hasPassword: this.#links.password !== undefined,
       loginsPending: this.#objects.passwords.areLoginsPending(members, this.#links),
       masterService,
+      userServices: userServices(source.services?.() ?? []),
       endpoints: source.endpoints.pods(),
       proxiesFreeInMs: source.proxiesFreeInMs(),
       pauses: new Map([
@@ -320,9 +322,8 @@ export class Group {
       epochHeard: this.#hints.epochHeard,
       pool: this.#options.pools?.fact(),
     };
-    const leftOutServices = this.#objects.leftOutServices(facts);
     const withLookups = this.#withLookups(facts, this.#memory);
-    return { ...withLookups, leftOutServices, userRecord: this.#userKeeper.of(withLookups) };
+    return { ...withLookups, userRecord: this.#userKeeper.of(withLookups) };
   }
 
   #record(timeline: Timeline): void {

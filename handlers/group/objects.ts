@@ -8,7 +8,6 @@ import { messageOf } from "../act/context.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
 import { exposureChanges } from "../owned/exposure.ts";
-import { FurtherServices } from "../owned/further-services.ts";
 import { trafficChanges } from "../owned/group-traffic.ts";
 import { handlersPeers, networkPolicyChanges } from "../owned/network-policy.ts";
 import { Reconciler } from "../owned/reconcile.ts";
@@ -25,7 +24,6 @@ import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-
 import type { GroupNotifier } from "./notifier.ts";
 import { refuseRequests } from "./refused-requests.ts";
 import type { GroupOptions } from "./source.ts";
-import { reportWritesAtReplicas } from "./writes-at-replicas.ts";
 
 /** The name servers of a pod do not change while it runs. */
 const RESOLVERS: readonly string[] = getServers();
@@ -47,7 +45,6 @@ export class GroupObjects {
   readonly users: GroupUsers;
   readonly tls: GroupTls;
   readonly #services: GroupServices;
-  readonly #furtherServices: FurtherServices;
   readonly #budgets: Reconciler;
   readonly #exposure: Reconciler;
   readonly #networkPolicy: Reconciler;
@@ -67,7 +64,6 @@ export class GroupObjects {
     this.users = new GroupUsers(options, notifier, this.#system);
     this.tls = new GroupTls(options, notifier);
     this.#services = new GroupServices(options, notifier);
-    this.#furtherServices = new FurtherServices(options, notifier);
     this.#budgets = new Reconciler(options, notifier);
     this.#exposure = new Reconciler(options, notifier);
     this.#traffic = new Reconciler(options, notifier);
@@ -89,10 +85,6 @@ export class GroupObjects {
     return this.#system.logins;
   }
 
-  leftOutServices(facts: GroupFacts): GroupFacts["leftOutServices"] {
-    return this.#furtherServices.leftOut(facts);
-  }
-
   get #masterService(): ServiceFact | undefined {
     const { source } = this.#options;
     return source.masterService(source.masterServiceName());
@@ -106,7 +98,6 @@ export class GroupObjects {
     const { source } = this.#options;
     this.#secret.onEmpty();
     this.#system.onEmpty();
-    reportWritesAtReplicas(this.#options, this.#notifier, undefined);
     if (!source.leading()) return;
     this.#budgets.keep(budgetChanges(source.budgets(), source.settings(), this.#masterService));
     this.#keepTraffic([], source.settings(), []);
@@ -145,7 +136,6 @@ export class GroupObjects {
     const denied =
       before?.members.some(({ redis, sentinel }) => redis?.state === "denied" || sentinel?.state === "denied") === true;
     this.tls.look(pods, denied);
-    reportWritesAtReplicas(this.#options, this.#notifier, before);
     try {
       if (!(await this.#secret.ensure(pods, settings, denied)) || !(await this.#system.ensure(pods, denied))) {
         const { halted } = this;
@@ -158,7 +148,6 @@ export class GroupObjects {
       const allTerminating = pods.every(({ terminating }) => terminating);
       if (source.leading() && !allTerminating) {
         await this.#services.ensure(pods, settings);
-        this.#furtherServices.look(before);
         this.#misplacedRequests.start(
           () => answerMisplacedRequests(this.#options, this.#notifier),
           (error) => this.#notifier.logFailure("a request on another Service was not answered", { err: messageOf(error) }),

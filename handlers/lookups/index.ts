@@ -7,7 +7,7 @@ import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
-import { lookUpWaysToReplica } from "./ways-to-replica.ts";
+import { lookUpServiceCandidates } from "./service-candidates.ts";
 import { lookUpScale } from "./workload-scales.ts";
 
 export interface LookupOptions extends GroupOptions {
@@ -33,8 +33,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   foreignReplicas: lookUpForeignReplicas,
   // When a pod stands still or was killed: what does the kubelet say?
   podEvents: lookUpPodEvents,
-  // While clients write to a replica: which Services lead there?
-  waysToReplica: lookUpWaysToReplica,
+  // In an adoption, while a Service is missing, or while clients write to a replica: which Services select the pods?
+  serviceCandidates: lookUpServiceCandidates,
   // In a cluster with Argo CD: does an Application stay OutOfSync because redis-ha overrides its manifests?
   argoDrift: lookUpArgoDrift,
   // The next two are read once for all groups. Where do redis-ha's own pods run, and can a crowded pod move?

@@ -44,7 +44,7 @@ const CONFIG_NAMES = [
   STOP_PARAMETER,
 ];
 
-/** An adopted server in a group without TLS may have a second port with TLS (owned/further-services.ts). */
+/** An adopted server in a group without TLS may have a second port with TLS (policies/services/search.ts). */
 function tlsParameters({ tlsSecret, adoption }: Member["pod"]["settings"]): string[] {
   if (tlsSecret !== undefined) return [TLS_REPLICATION];
   return adoption === undefined ? [] : [TLS_PORT];

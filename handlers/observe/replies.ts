@@ -13,12 +13,13 @@ import { copyOf } from "../../model/text/short.ts";
 import { copyLoadOf, OF_COPY_LOAD } from "./sync-load.ts";
 
 /** Matches the names of the statistics in INFO that `usageOf` reads. */
-const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|client_\w+_buffer_limit/;
+const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|evicted_scripts|client_\w+_buffer_limit/;
 
 /** The error counter that `usageOf` reads. */
 const OOM_ERRORS = "errorstat_OOM";
 const READONLY_ERRORS = "errorstat_READONLY";
-const USED_ERRORS: readonly string[] = [`${OOM_ERRORS}:`, `${READONLY_ERRORS}:`];
+const NOSCRIPT_ERRORS = "errorstat_NOSCRIPT";
+const USED_ERRORS: readonly string[] = [`${OOM_ERRORS}:`, `${READONLY_ERRORS}:`, `${NOSCRIPT_ERRORS}:`];
 
 const POLICY = /^[a-z-]{1,20}$/;
 
@@ -366,7 +367,7 @@ export const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) &&
  * Reads from INFO what a server uses of its limits, and how far its copy is.
  * @param number converts the value of a field
  */
-function usageOf(info: ReadonlyMap<string, string>, number: (text: string | undefined) => number): Usage {
+export function usageOf(info: ReadonlyMap<string, string>, number: (text: string | undefined) => number): Usage {
   const of = (name: string): number => number(info.get(name));
   const policy = info.get("maxmemory_policy") ?? "";
   return {
@@ -381,6 +382,10 @@ function usageOf(info: ReadonlyMap<string, string>, number: (text: string | unde
     maxclients: of("maxclients"),
     saveFailed: info.get("rdb_last_bgsave_status") === "err",
     ...(info.has(READONLY_ERRORS) && { readOnlyErrors: number(info.get(READONLY_ERRORS)?.slice("count=".length)) }),
+    ...(info.has(NOSCRIPT_ERRORS) && {
+      noScriptErrors: number(info.get(NOSCRIPT_ERRORS)?.slice("count=".length)),
+      loadedScripts: of("number_of_cached_scripts") + of("evicted_scripts"),
+    }),
     enforced: {
       maxmemory: number(info.get(OOM_ERRORS)?.slice("count=".length)),
       maxclients: of("rejected_connections"),

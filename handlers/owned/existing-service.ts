@@ -14,14 +14,13 @@ import type { GroupSettings } from "../../model/settings/settings.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { readPlainNames } from "../lookups/plain-names.ts";
+import { isForReading } from "../service/user-service.ts";
 import { consents, isHeadless, listsPort, selectsWorkload } from "./master-service.ts";
 import { isOfSameWorkload, servesThrough } from "./other-pods.ts";
 import { takeOver } from "./take-over.ts";
 
 /** How long the result of a search is used, while the group still has no master Service. */
 const SEARCH_AGAIN_MS = 10_000;
-/** Services with such a name are meant to lead to replicas too. */
-const FOR_READING = /(^|-)(read|readonly|ro|replicas?|slaves?)$/;
 
 const wasAdopted = (pods: readonly PodFact[]): boolean => pods.some(({ settings }) => settings.adoption !== undefined);
 
@@ -56,8 +55,6 @@ export const isSecondName = (name: string | undefined, settings: GroupSettings, 
 /** Whether a Service of the group is only left from the time before the workload went back to a plain Redis. */
 const wasGivenBack = ({ metadata, spec }: Service): boolean =>
   metadata?.annotations?.[MARK.master] === undefined && spec?.selector?.[LABEL.cluster] === undefined;
-
-export const isForReading = ({ metadata }: Service): boolean => FOR_READING.test(metadata?.name ?? "");
 
 export const keepsAllPods = ({ metadata }: Service): boolean => metadata?.annotations?.[LEADS_TO.key] === LEADS_TO.allPods;
 
@@ -127,7 +124,7 @@ export class ExistingService {
     const name = service.metadata?.name ?? "";
     const request = { name, byAnnotation: true, pods, selectsGroup: source.selectsPod, former: undefined };
     const result = await takeOver(kube, group, { ...request, follows: true, podHostname: hostnameIn(name, names) });
-    // After a conflict, further-services.ts takes it.
+    // After a conflict, the policy `furtherServices` takes it.
     return result === "taken" || result === "retry" ? service : undefined;
   }
 }

@@ -7,7 +7,7 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId, PodFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
 import { askSlices } from "../service/endpoints-view.ts";
-import { followsMaster, isOwn, ownerOf } from "../service/service-fact.ts";
+import { isOwn, ownerOf } from "../service/service-fact.ts";
 import { awaitsConsent, lacksConsent, objection } from "./master-service.ts";
 
 /**
@@ -85,14 +85,12 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
 }
 
 /** Whether an admission policy refused the request. */
-const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);
+export const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);
 
 /** Returns the patch for the take-over and any reasons to refuse it; undefined if the group already has the Service. */
 function planTakeOver(service: Service, group: GroupId, wanted: TakeOverRequest) {
   const { byAnnotation, pods, selectsGroup, former, follows, podHostname } = wanted;
-  // The user adds the label to a Service that is to follow.
-  const beginsToFollow = follows === true && !followsMaster(service);
-  if (isOwn(service, group) && !beginsToFollow) return undefined;
+  if (isOwn(service, group)) return undefined;
   const asked = { group, service, byAnnotation, pods, selectsGroup, endpointsByHand: false };
   const why = objection(asked);
   const role = follows === true ? { [MARK.follows]: "true", ...(podHostname && { [MARK.podHostname]: podHostname }) } : {};
@@ -121,7 +119,7 @@ export function recordAnnotations(former: Service | undefined): Record<string, s
  * The annotations that save the Service's selector and publishNotReadyAddresses, so that both can be restored later.
  * Empty if the Service already belonged to the group and only lost its label.
  */
-function originalOf({ metadata, spec }: Service, { cluster }: GroupId): Record<string, string> {
+export function originalOf({ metadata, spec }: Service, { cluster }: GroupId): Record<string, string> {
   const isManaged = metadata?.labels?.[LABEL.managedBy] === MANAGED_BY || spec?.selector?.[LABEL.cluster] === cluster;
   if (isManaged || metadata?.annotations?.[MARK.originalSelector] !== undefined) return {};
   return {

@@ -8,6 +8,7 @@ import { lastPod } from "./adoption/last-pod.ts";
 import { recording } from "./archive/recording.ts";
 import { restore } from "./archive/restore.ts";
 import { annotationProblems } from "./diagnosis/annotation-problems.ts";
+import { clientErrors } from "./diagnosis/client-errors.ts";
 import { guardPauses } from "./diagnosis/guard-pauses.ts";
 import { invalidReplies } from "./diagnosis/invalid-replies.ts";
 import { kills } from "./diagnosis/kills.ts";
@@ -36,12 +37,13 @@ import { endpoints } from "./routing/endpoints.ts";
 import { giveUp } from "./routing/give-up.ts";
 import { marks } from "./routing/marks.ts";
 import { route } from "./routing/route.ts";
-import { strayWriters } from "./routing/stray-writers.ts";
+import { strayClients } from "./routing/stray-clients.ts";
 import { lostPods, writeOff } from "./sentinels/lost-pods.ts";
 import { priorities } from "./sentinels/priorities.ts";
 import { quorumAndHalt } from "./sentinels/quorum-and-halt.ts";
 import { forget, identity, sentinels, slots } from "./sentinels/sentinels.ts";
 import { unreachedMaster } from "./sentinels/unreached-master.ts";
+import { furtherServices } from "./services/further-services.ts";
 import { handover } from "./switchover/handover.ts";
 import { unfinished } from "./switchover/unfinished.ts";
 import { copyUsers, restoreUsers } from "./users/copy-users.ts";
@@ -208,7 +210,13 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   { policy: guardAborts, does: "reports the full syncs that a guard has aborted near the memory limit", everyRound: true },
   { policy: recording, does: "chooses the archiver that records the writes, and reports its faults", everyRound: true },
-  { policy: strayWriters, does: "disconnects clients that write to a replica", everyRound: false },
+  { policy: furtherServices, does: "takes over the user's Services that would send writes to replicas", everyRound: true },
+  { policy: clientErrors, does: "reports clients that go on getting `READONLY` or `NOSCRIPT`", everyRound: true },
+  {
+    policy: strayClients,
+    does: "disconnects the clients of a former master, and those that write to a replica",
+    everyRound: false,
+  },
   { policy: giveUp, does: "marks a silent pod, so that clients leave it", everyRound: true },
   { policy: marks, does: "sets role label, readiness and deletion cost of the pods", everyRound: true },
   {

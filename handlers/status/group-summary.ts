@@ -109,7 +109,7 @@ function isHalted(seen: Seen, facts: GroupFacts, found: FoundMaster): boolean {
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster, writes: Writes | undefined): GroupState {
   if (isHalted(seen, facts, found)) return "halted";
   const state = seen.plan?.state ?? "unknown";
-  const hasStrayWrites = seen.standing?.some(({ reason }) => reason === REASON.WritesAtReplica) === true;
+  const hasStrayWrites = seen.plan?.notices.some(({ reason }) => reason === REASON.WritesAtReplica) === true;
   // The plan's state stays "ok", because the upkeep that waits for it, such as a change of users, works on a full server.
   return state === "ok" && (refusalOf(writes) !== undefined || hasStrayWrites) ? "degraded" : state;
 }

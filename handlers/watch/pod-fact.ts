@@ -47,7 +47,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     name,
     uid,
     labels,
-    ...(pod.spec?.hostname !== undefined && { hostname: pod.spec.hostname }),
+    ...(pod.spec?.hostname !== undefined && { hostname: pod.spec.hostname, subdomain: pod.spec.subdomain }),
     ip: pod.status?.podIP,
     port: settings.port,
     portNames: containers

@@ -37,6 +37,7 @@ const POD: Fields<Pod> = {
   spec: {
     nodeName: true,
     hostname: true,
+    subdomain: true,
     restartPolicy: true,
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,

@@ -32,5 +32,6 @@ export const ON_SERVICES = {
   writeThroughService: change(
     (service: string) => `write from a Job or from the application instead, through Service ${service}`,
   ),
+  restartApplication: change(() => "restart the application, so that it loads its scripts"),
   connectAnew: change((service: string) => `let them connect anew, to Service ${service}`),
 };

@@ -51,6 +51,9 @@ export interface Usage {
   readonly saveFailed: boolean;
   /** how many writes it has refused as a replica since its start; absent: none */
   readonly readOnlyErrors?: number;
+  /** how many calls of unknown scripts it has refused, and how many scripts it was given; absent: it has refused none */
+  readonly noScriptErrors?: number;
+  readonly loadedScripts?: number;
   /** how often the server has enforced each limit since its start */
   readonly enforced: Readonly<Record<"maxmemory" | "maxclients" | "outputBuffer" | "queryBuffer", number>>;
   /** how far a running snapshot (keys), download (bytes) and load (bytes) are */
@@ -123,6 +126,7 @@ export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
   REASON.StartRefused,
   REASON.CannotSave,
   REASON.WritesAtReplica,
+  REASON.ScriptsMissing,
   REASON.CopyFailed,
   REASON.CopyPostponed,
 ]);

@@ -16,8 +16,6 @@ export const LOOKUP_MS = {
   currentRevision: 10_000,
   /** The plain Redis of a group that redis-ha cannot manage. */
   stillServing: 10_000,
-  /** The Services that lead to a replica to which clients write. */
-  waysToReplica: 60_000,
   /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */
   foreignReplicas: 10_000,
   /** The Events of Argo CD, and the objects of a group in which redis-ha overrides a field that Argo CD tracks. */

@@ -27,6 +27,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   ServiceRepaired: "a Service of the group was changed by someone else, and was repaired",
   ServiceUnusable: "a Service does not lead to the master, or not only to it",
   WritesAtReplica: "clients go on writing to a replica, and get READONLY",
+  ScriptsMissing: "clients go on getting NOSCRIPT, and do not load their Lua scripts again",
   ServiceHeadless: "a headless Service selects the master's pod, so clients follow late, or not by a pod's name",
   AliasDeleted: "an EndpointSlice that release 0.4.0 wrote for a headless Service was deleted",
   HaltedServiceMissing: "no Service can lead clients to the master",

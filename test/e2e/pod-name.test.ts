@@ -42,6 +42,20 @@ forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
     await clients.writeAfter("the first hand-over");
     if (isLong) await changeMasterThreeWays(where, plain, clients, 3);
 
+    // As `helm upgrade --force` does, this removes all that redis-ha has written.
+    const asInManifest = [
+      { op: "remove", path: "/metadata/labels" },
+      { op: "remove", path: "/metadata/annotations" },
+      { op: "replace", path: "/spec/selector", value: { app: "cache" } },
+    ];
+    for (const service of ["cache-pods", "redis"]) {
+      const selector = async () => await kubectl("get", "service", service, "-o", "jsonpath={.spec.selector}");
+      const ofMaster = await selector();
+      await kubectl("patch", "service", service, "--type=json", "-p", JSON.stringify(asInManifest));
+      await waitUntil(`Service ${service} at the master again`, STEP_MS, async () => expect(await selector()).toBe(ofMaster));
+    }
+    await clients.writeAfter("the replacement of the Services");
+
     expect(await plain.keys()).toBe(KEYS);
     for (const service of ["cache-pods", "redis"])
       expect(await kubectl("get", "service", service, "-o", "jsonpath={.spec.selector.app}")).toBe("cache");
@@ -60,10 +74,9 @@ forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
 /** Each line is sent again and again on a connection of its own. */
 const CONNECTIONS = {
   reader: "GET k",
-  readingScript: `EVAL_RO "return redis.call('get', 'k')" 0`,
+  readingScript: `EVAL "return redis.call('get', 'k')" 0`,
+  failingScript: `EVALSHA ${"0".repeat(40)} 0`,
   writer: "SET k v",
-  writingScript: `EVAL "return redis.call('set', 'k', 'v')" 0`,
-  transaction: "MULTI\\r\\nSET k v\\r\\nEXEC",
 };
 
 test.concurrent("a replica's writers are disconnected, and its readers are not", async ({ k8s, sharedGroup }) => {
@@ -80,7 +93,7 @@ test.concurrent("a replica's writers are disconnected, and its readers are not",
     const list = await inReplica(
       `cd /tmp && ls ${Object.keys(CONNECTIONS).join(" ")} && redis-cli -a ${login.slice(5)} client list`,
     );
-    expect(list.match(/(?<= name=test-)\w+/g)?.sort()).toEqual(["reader", "readingScript"]);
+    expect(list.match(/(?<= name=test-)\w+/g)?.sort()).toEqual(["failingScript", "reader", "readingScript"]);
   });
   await waitForEvent(k8s, namespace, "Deployment", "cache", REASON.ConnectionsCut, {
     withinMs: STEP_MS,

@@ -366,14 +366,16 @@ the hand-over waits for a Service that cannot follow the master:
       sentinels: { a: idle }
       service: {}
       outside: { f: master 500 no-report }
-      leftOutServices: unread
+      settings: { adoption: copy }
+      servicesUnread: true
       plan: []
       says: [Adopting]
     - at: 1s
-      leftOutServices: [{ name: shared, why: it also selects pods of another workload }]
+      servicesUnread: false
+      services: { shared: selects-others }
       plan: []
       says: [AdoptionBlocked]
       because: [f keeps serving, service shared redis-ha.io/leads-to=master, service shared redis-ha.io/leads-to=all-pods]
     - at: 2s
-      leftOutServices: []
+      services: { shared: selects-others leads-to=all-pods }
       plan: [adopt f by a epoch 0]

@@ -11,6 +11,7 @@ import { podOf } from "./pod-facts.ts";
 import { outsiderOf, redisOf } from "./redis-facts.ts";
 import { sentinelOf } from "./sentinel-facts.ts";
 import { type Service, serviceOf } from "./service-facts.ts";
+import { userServicesOf } from "./user-services.ts";
 import { ipOf, type Lines, ms, START, Words } from "./words.ts";
 
 /** The workload's Redis pods that run without redis-ha. Each pod has a line such as `master 1000`. */
@@ -42,7 +43,11 @@ export interface Situation {
   readonly epochHeard?: number;
   readonly loginsPending?: boolean;
   readonly hasPassword?: boolean;
-  readonly leftOutServices?: GroupFacts["leftOutServices"];
+  /** the user's Services */
+  readonly services?: Lines;
+  readonly servicesUnread?: boolean;
+  /** the plain Redis had no replicas */
+  readonly wasAlone?: boolean;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -64,6 +69,7 @@ export function change(before: Situation, after: Situation): Situation {
     settings: { ...before.settings, ...after.settings },
     pods: merged(before.pods, after.pods),
     redis: merged(before.redis, after.redis),
+    services: merged(before.services, after.services),
     archivers: merged(before.archivers, after.archivers),
     sentinels: merged(before.sentinels, after.sentinels),
     ...(after.service === undefined || after.service === null ? {} : { service: { ...before.service, ...after.service } }),
@@ -118,7 +124,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     loginsPending: situation.loginsPending ?? false,
     hasPassword: situation.hasPassword ?? false,
-    leftOutServices: situation.leftOutServices,
+    ...userServicesOf(situation.services ?? {}, situation),
     furtherOutsiders: situation.outsideUnread === true ? "unread" : undefined,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,
     masterService,

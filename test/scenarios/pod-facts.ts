@@ -46,6 +46,7 @@ export function podOf(
     ...(words.has("node-gone") && { nodeLost: "gone" }),
     ...(words.has("written-off") && { writtenOff: true }),
     ...(words.has("stateful") && { ofStatefulSet: true }),
+    ...sharedName(words),
     slot: words.has("slotless") ? undefined : words.number("slot", slot),
     roleLabel: label ?? (lines.redis[name]?.startsWith("master") === true ? "master" : "replica"),
     hasReadinessGate: words.has("gate"),
@@ -62,6 +63,12 @@ export function podOf(
     },
     settingErrors: words.has("unreadable") ? ['redis-ha.io/quorum: "x" is not allowed'] : [],
   };
+}
+
+/** `named=a.pods`: the pod has the host name a in the headless Service pods. */
+function sharedName(words: Words): Pick<PodFact, "hostname" | "subdomain"> {
+  const [hostname, subdomain] = words.text("named")?.split(".") ?? [];
+  return hostname === undefined || subdomain === undefined ? {} : { hostname, subdomain };
 }
 
 /** The message of docker/boot/repair.sh for `damaged=KEPT-CUT [written=TIME]`. */

@@ -1,5 +1,6 @@
 /** A scenario describes each Redis server in one line, such as `master 1000`. This file turns that line into facts. */
 
+import { usageOf } from "../../handlers/observe/replies.ts";
 import { PLAYER } from "../../model/archive/archiver.ts";
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
@@ -89,6 +90,7 @@ export function redisOf(
     ...(kind === "master" ? {} : { priority: words.has("withdrawn") ? 0 : 100 }),
     ...guardOf(words),
     ...changesOf(words),
+    ...errorsOf(words),
     ...(words.has("stopping") && { stopping: { since: 0, isCalledOff: words.has("called-off") } }),
     runId: `run-${pod.name}`,
     replicas: kind === "master" ? replicasOf(pod, group, pods) : [],
@@ -122,6 +124,17 @@ export function redisOf(
 function changesOf(words: Words): Pick<RedisUp, "copyLoad"> {
   if (words.text("changes") === undefined) return {};
   return { copyLoad: { changes: words.number("changes", 0), inputBytes: 0, backlogBytes: 0, bufferBytes: 0, nodeBytes: 0 } };
+}
+
+/** `readonly=3`, `noscript=3`, `scripts=1`: the counters of INFO. */
+function errorsOf(words: Words): Pick<RedisUp, "usage"> {
+  if (words.text("readonly") === undefined && words.text("noscript") === undefined) return {};
+  const info = new Map([
+    ["errorstat_READONLY", `count=${words.number("readonly", 0)}`],
+    ["errorstat_NOSCRIPT", `count=${words.number("noscript", 0)}`],
+    ["number_of_cached_scripts", `${words.number("scripts", 0)}`],
+  ]);
+  return { usage: usageOf(info, (text) => Number(text ?? 0)) };
 }
 
 /** `standing=good`: the server has an armed guard that reports this standing. */

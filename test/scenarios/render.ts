@@ -114,7 +114,13 @@ export function render(action: Action): string {
     case "unpause":
       return `unpause ${"member" in action ? action.member.pod.name : nameAt(action.outsider.ip)}`;
     case "disconnect-writers":
-      return `disconnect-writers ${action.member.pod.name}`;
+      return `disconnect-writers ${action.member.pod.name}${action.withScripts ? " with scripts" : ""}`;
+    case "disconnect-all":
+      return `disconnect-all ${action.member.pod.name}`;
+    case "take-service":
+      return `take ${action.service.name}${action.service.podHostname ? ` with ${action.service.podHostname}` : ""}`;
+    case "return-service":
+      return `return ${action.service.name}`;
     case "cut":
       return `cut ${nameAt(action.previous.ip)}`;
   }

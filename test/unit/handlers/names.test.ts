@@ -3,13 +3,12 @@ import { describe, expect, test } from "vitest";
 import { workloadFact } from "../../../handlers/lookups/workloads.ts";
 import { selectorBack } from "../../../handlers/owned/abandoned-services.ts";
 import { followerPatch } from "../../../handlers/owned/followers.ts";
-import { isForWriting } from "../../../handlers/owned/further-services.ts";
 import { missingHostnameNotice } from "../../../handlers/owned/missing-hostname.ts";
 import { nextGroupOf } from "../../../handlers/owned/next-group.ts";
 import { whyAliasEnds } from "../../../handlers/owned/old-aliases.ts";
 import type { Pod, Service, StatefulSet } from "../../../kube/types.ts";
 import { plainNamesOf } from "../../../model/adoption/pod-hostname.ts";
-import { ADOPTED, LABEL, LEADS_TO, MARK } from "../../../model/names.ts";
+import { ADOPTED, LABEL, MARK } from "../../../model/names.ts";
 import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { injected, redisPod } from "../webhook/support.ts";
@@ -23,16 +22,6 @@ const service = (name: string, clusterIP: string, annotations = {}, ports = [637
 });
 const MASTER = service("cache-master", "10.96.0.2");
 const HEADLESS = service("cache", "None", FOLLOWS);
-
-test.for([
-  [service("cache", "None"), true],
-  [service("cache", "None", {}, []), true],
-  [service("cache-read", "10.96.0.1"), true],
-  [service("metrics", "None", {}, [9121]), false],
-  [service("cache", "None", { [LEADS_TO.key]: LEADS_TO.allPods }), false],
-] as const)("of a single plain Redis, %j follows: %s", ([one, follows]) => {
-  expect(isForWriting(one, SERVERS, true)).toBe(follows);
-});
 
 const statefulSet = (pods?: number): StatefulSet => ({
   kind: "StatefulSet",

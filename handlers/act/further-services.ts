@@ -1,0 +1,35 @@
+/** Takes over a further Service, or gives one back. Each write holds only for the version on which its policy has decided. */
+import { PATH } from "../../kube/paths.ts";
+import type { Service } from "../../kube/types.ts";
+import type { ReturnServiceAction, ServiceCandidate, TakeServiceAction } from "../../model/adoption/services.ts";
+import type { GroupId } from "../../model/facts.ts";
+import { LABEL, MARK } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
+import type { ActContext, ActResult } from "./context.ts";
+import { giveFollowerBack } from "./give-back.ts";
+import { patched } from "./marks.ts";
+
+export function followerMarks({ resourceVersion, original, podHostname }: ServiceCandidate, { cluster }: GroupId): object {
+  const annotations = { ...original, [MARK.follows]: "true", ...(podHostname && { [MARK.podHostname]: podHostname }) };
+  return { metadata: { resourceVersion, labels: { [LABEL.cluster]: cluster }, annotations } };
+}
+
+export async function takeService(context: ActContext, { service }: TakeServiceAction): Promise<ActResult> {
+  const { kube, group, learnService, say } = context;
+  const write = kube.mergePatch<Service>(PATH.services(group.namespace, service.name), followerMarks(service, group));
+  const result = await patched(`Service ${service.name}`, write.then(learnService));
+  const message = `Service ${service.name} follows the group's master from now on. redis-ha restores its former selector when the group ends`;
+  if (result.outcome === "done") say(REASON.ServiceTakenOver, message);
+  return result;
+}
+
+export async function returnService({ kube, group, say }: ActContext, action: ReturnServiceAction): Promise<ActResult> {
+  const { name, resourceVersion } = action.service;
+  const write = async (): Promise<void> => {
+    const stored = await kube.get<Service>(PATH.services(group.namespace, name));
+    await giveFollowerBack(kube, { ...stored, metadata: { ...stored.metadata, resourceVersion } });
+  };
+  const result = await patched(`Service ${name}`, write());
+  if (result.outcome === "done") say(REASON.ServiceGivenBack, action.message);
+  return result;
+}
