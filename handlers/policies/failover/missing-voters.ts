@@ -13,11 +13,10 @@ import {
   votingSentinels,
 } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { listed } from "../../../model/text/short.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { minReplicasOf } from "../../model/min-replicas.ts";
 import type { Context, Step } from "../policy.ts";
-import { toChoose } from "./promote-on-request.ts";
+import { toChoose, toPreview } from "./promote-on-request.ts";
 
 /**
  * The votes that promote `best`: usually a majority. Sentinels forget deleted pods only while there is a master, so
@@ -66,11 +65,10 @@ function waysToMaster(facts: GroupFacts, lost: Address, best: RedisMember): stri
   const silent = facts.members
     .filter((member) => isAwaited(member) && !member.pod.orphan && (member.sentinel ?? member.redis)?.state === "timeout")
     .map(({ pod }) => pod.name);
-  const promote = `Or give up the writes that ${best.member.pod.name} lacks, and promote it: ${toChoose(facts, best.member.pod.name)}`;
-  if (silent.length === 0) return [promote];
-  const deletions = silent.map((name) => ADVICE.forceDeletePod(facts.group.namespace, name).text).join(" ; ");
-  const remove = `If ${listed(silent)} will not come back, run: ${deletions}`;
+  const { name } = best.member.pod;
+  const promotion = `${toPreview(facts, name)}. To give up the writes that ${name} lacks: ${toChoose(facts, name)}`;
+  const deletions = silent.map((pod) => ADVICE.forceDeletePod(facts.group.namespace, pod).text);
   // Silent pods count for min-replicas-to-write until they are deleted.
-  const wouldTakeWrites = redisUp(facts).length > minReplicasOf(best.redis);
-  return wouldTakeWrites ? [remove, promote] : [remove];
+  const wouldTakeWrites = silent.length === 0 || redisUp(facts).length > minReplicasOf(best.redis);
+  return wouldTakeWrites ? [...deletions, promotion] : deletions;
 }

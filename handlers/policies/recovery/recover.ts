@@ -84,13 +84,18 @@ export const recover: Policy = (context): Step => {
     if (voters.length > 0) return { actions: voters, state: "masterless", stop: true };
   }
   if (up.length === 0) return waiting(REASON.WaitingForPods, "no redis of the group answers");
-  if (!majorityAnswers(facts))
-    return waiting(
-      REASON.WaitingForPods,
-      `fewer than ${livingMajority(facts)} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${livingMajority(facts)} answer`,
-    );
-  return choose({ ...context, record, up });
+  return majorityAnswers(facts) ? choose({ ...context, record, up }) : waitForSentinels(context);
 };
+
+function waitForSentinels({ facts, memory }: Context): Step {
+  const needed = livingMajority(facts);
+  const message = `fewer than ${needed} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${needed} answer`;
+  if (lostForMs(facts, memory.lostAt) < facts.settings.recoveryWaitMs) return waiting(REASON.WaitingForPods, message);
+  return waiting(
+    REASON.WaitingForPods,
+    `${message}. ${toPreview(facts)}. To give up what only the missing pods have: ${toChoose(facts)}`,
+  );
+}
 
 /** A rule returns the step to take, or undefined if it does not apply. In each list, the first rule that applies decides. */
 type Rule<Known> = (known: Known) => Step | undefined;
