@@ -1,5 +1,7 @@
 /** The kinds of faults. faults.ts carries them out. */
 
+import type { LastingState } from "./lasting-states.ts";
+
 /** The target of a fault: a role, or the index of a pod. It is resolved when the fault begins. */
 export type Target = "master" | "replica" | "other replica" | "0" | "1" | "2" | "3" | "4";
 export type Who = "leader" | "follower";
@@ -71,6 +73,8 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "drain"; readonly target: Target; readonly ms: number }
   | { readonly kind: "rollout" }
   | { readonly kind: "undo rollout" }
+  /** a workload stays half-finished for `ms`. `of` chooses among three Deployments */
+  | { readonly kind: "lasting state"; readonly state: LastingState; readonly of: "replica" | "sentinel"; readonly ms: number }
   /** `kubectl scale` of the first workload */
   | { readonly kind: "scale"; readonly replicas: number }
   /** for `ms`, the clients delete all keys and add none */

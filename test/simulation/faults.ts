@@ -197,6 +197,9 @@ export class Faults {
       case "rollout":
         this.#pods.rollout();
         return;
+      case "lasting state":
+        this.#pods.leaveInState(fault);
+        return;
       case "undo rollout":
         this.#pods.undoRollout();
         return;

@@ -6,6 +6,7 @@
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { FAILOVER, TRANSFER } from "../../model/timing.ts";
+import { Availability } from "./availability.ts";
 import { guardOf } from "./cluster/guard.ts";
 import { DataLaws } from "./data-laws.ts";
 import { ElectionLaws } from "./election-laws.ts";
@@ -63,6 +64,7 @@ export class Laws {
   breach: Breach | undefined;
   readonly #group: SimGroup;
   readonly data: DataLaws;
+  readonly availability: Availability;
   readonly #elections: ElectionLaws;
   readonly #planned: boolean;
   /** true: every fault is planned work (`isPlanned`) or a change of the selector, so the handlers always run */
@@ -100,6 +102,7 @@ export class Laws {
     this.#group = group;
     this.#elections = new ElectionLaws(group, plan, (law, why) => this.#broken(law, why));
     this.data = new DataLaws(group, plan, (law, why) => this.#broken(law, why));
+    this.availability = new Availability(group, (why) => this.#broken("AVAILABLE", why));
     const all = [...(plan.early ?? []), ...plan.faults];
     this.#planned = all.every(isPlanned);
     this.#handlersAlwaysRun = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");
@@ -178,8 +181,12 @@ export class Laws {
     if (record?.replid !== undefined && record.replid !== server.replid2) return;
     // The same holds for the server of a pod that was deleted by force.
     if (pods.some(({ redis, object }) => redis === server && object === undefined)) return;
+    // The user has stated that the missing pods are gone, and has given up their writes.
+    if (this.availability.chosenByUser === server.name) return;
     const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
-    const needed = Math.floor(sentinels / 2) + 1;
+    const ableToRun = sentinelPods.filter(({ obstacle, sentinel }) => obstacle === undefined || sentinel !== undefined).length;
+    const withVote = ableToRun < sentinelPods.length ? ableToRun : sentinels;
+    const needed = Math.floor(withVote / 2) + 1;
     // No votes are needed if fewer than a majority of the sentinels monitor the group. They are too few to elect a
     // competing master.
     if (watching.length < needed) return;

@@ -6,6 +6,7 @@
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/settings/annotation-table.ts";
 import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
+import { drawLastingSituation } from "./lasting-situations.ts";
 import { drawLifeSituation } from "./life-situations.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawHelloRefusal, type HelloRefusal } from "./servers/refusing-sentinels.ts";
@@ -37,8 +38,16 @@ const JOINED_MS = 12_000;
  */
 export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
-  const plan = { ...drawWithLife(seed), ...(refusal && { refusal }) };
+  const plan = { ...(drawLasting(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
+}
+
+/** One run in twenty loses its master in a half-finished state. */
+function drawLasting(seed: number): Plan | undefined {
+  const random = new Random(seed, 37);
+  if (!random.chance(1 / 20)) return undefined;
+  const guarded = random.chance(0.7) ? { downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } : {};
+  return { seed, ...drawLastingSituation(random, { ...drawShape(random), ...guarded }) };
 }
 
 /** One run in twelve follows the life of a workload. In one of ten others the dataset is a queue that is often empty. */

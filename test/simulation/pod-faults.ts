@@ -4,6 +4,7 @@ import { isReady, type SimPod } from "./cluster/pod.ts";
 import type { Workload } from "./cluster/workload.ts";
 import type { Fault } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
+import { LASTING_STATES } from "./lasting-states.ts";
 import type { Partitions } from "./partitions.ts";
 import type { Host, World } from "./world/world.ts";
 
@@ -102,6 +103,14 @@ export class PodFaults {
     this.#whenOver(CROWDED_MS, () => {
       for (const host of full) cordoned.delete(host);
     });
+  }
+
+  leaveInState({ state, of, ms }: Extract<Fault, { kind: "lasting state" }>): void {
+    const { workloads, master } = this.#group;
+    const workload = workloads.find(({ part }) => (part.role ?? of) === of);
+    if (workload === undefined) return;
+    const other = workload.living.findLast((pod) => pod !== master);
+    this.#whenOver(ms, LASTING_STATES[state](workload, other));
   }
 
   refusePods(ms: number): void {

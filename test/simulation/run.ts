@@ -164,7 +164,11 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   /** Schedules each fault to begin `fault.at` ms from now. Returns the simulated time at which the last fault ends. */
   const schedule = (coming: readonly Fault[]): number => {
     const began = world.now;
-    for (const fault of coming) world.schedule(fault.at, () => faults.begin(fault));
+    for (const fault of coming)
+      world.schedule(fault.at, () => {
+        laws.availability.before(fault);
+        faults.begin(fault);
+      });
     return Math.max(began, ...coming.map((fault) => began + fault.at + ("ms" in fault ? fault.ms : 0)));
   };
 

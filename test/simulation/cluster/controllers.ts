@@ -54,7 +54,7 @@ export class EndpointController {
             wanted.length > 0 &&
             wanted.every(([key, value]) => labels[key] === value) &&
             status?.podIP !== undefined &&
-            status.phase === "Running"
+            status.phase !== "Succeeded"
           );
         })
         .map((pod) => ({

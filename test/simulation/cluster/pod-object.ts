@@ -48,7 +48,7 @@ export function podObject(made: {
   readonly name: string;
   readonly uid: string;
   readonly instance: string;
-  readonly node: string;
+  readonly node: string | undefined;
   readonly claim: string | undefined;
   readonly part: Part;
   readonly settings: PodSettings;

@@ -3,6 +3,26 @@ import { IN_SYNC_GATE } from "../../../model/names.ts";
 import type { Json } from "./api.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";
 
+/** Why a pod never gets ready. With "crash", its main container ends at each start, and a sidecar sentinel runs. */
+export type StartObstacle = "unschedulable" | "image" | "crash";
+
+const WAITING = { name: "redis", ready: false, restartCount: 0 };
+const STATUS_WITH: Readonly<Record<StartObstacle, Json>> = {
+  unschedulable: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
+  image: { containerStatuses: [{ ...WAITING, state: { waiting: { reason: "ImagePullBackOff" } } }] },
+  crash: {
+    phase: "Running",
+    containerStatuses: [
+      {
+        ...WAITING,
+        restartCount: 3,
+        state: { waiting: { reason: "CrashLoopBackOff" } },
+        lastState: { terminated: { exitCode: 1 } },
+      },
+    ],
+  },
+};
+
 export class StatusReporter {
   readonly #shared: PodWorld;
   readonly #pod: PodState;
@@ -35,6 +55,15 @@ export class StatusReporter {
         ],
       };
     });
+  }
+
+  reportObstacle(obstacle: StartObstacle): void {
+    const ip = this.#pod.site?.ip;
+    this.#write((status) => ({ ...status, ...(ip !== undefined && { podIP: ip }), ...STATUS_WITH[obstacle] }));
+  }
+
+  reportEnd(): void {
+    this.#write((status) => ({ ...status, phase: "Succeeded" }));
   }
 
   /**

@@ -10,7 +10,7 @@ import type { Json, Thing } from "./api.ts";
 import { Containers } from "./containers.ts";
 import { NAMESPACE } from "./controllers.ts";
 import { type Part, podObject } from "./pod-object.ts";
-import { StatusReporter } from "./pod-status.ts";
+import { type StartObstacle, StatusReporter } from "./pod-status.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";
 import { preStop } from "./prestop.ts";
 import type { Ownership } from "./workload-objects.ts";
@@ -30,6 +30,7 @@ export class SimPod implements PodState {
   readonly revision: string;
   /** true: a roll-out deletes this pod because another pod has taken over */
   replaced = false;
+  readonly obstacle: StartObstacle | undefined;
   site: Site | undefined;
   terminatedAt: number | undefined;
   readonly #containers: Containers;
@@ -38,10 +39,12 @@ export class SimPod implements PodState {
   #ending = false;
   #gone = false;
   #powerless = false;
+  #finalizer: "set" | "keeps the pod" | undefined;
 
   constructor(
     shared: PodWorld,
     made: { name: string; host: Host; disk: Disk; part: Part; revision: string; claim: string | undefined; ownership: Ownership },
+    obstacle?: StartObstacle,
   ) {
     const { name, host, disk, part, revision, claim, ownership } = made;
     this.#shared = shared;
@@ -50,6 +53,7 @@ export class SimPod implements PodState {
     this.disk = disk;
     this.hasClaim = claim !== undefined;
     this.part = part;
+    this.obstacle = obstacle;
     this.revision = revision;
     this.uid = `uid-${name}-${shared.world.random.hex(4)}`;
     this.instance = shared.world.random.hex(8);
@@ -92,11 +96,10 @@ export class SimPod implements PodState {
     const { api, world, settings } = this.#shared;
     const { name, uid, instance, host, part } = this;
     const limitMiB = this.#shared.size()?.memory?.limitMiB ?? settings.limitMiB;
-    api.put(
-      "pods",
-      podObject({ name, uid, instance, node: host.name, claim, part, settings: { ...settings, limitMiB }, ownership }),
-    );
-    world.schedule(200 + world.random.next() * 1800, () => this.#start());
+    const node = this.obstacle === "unschedulable" ? undefined : host.name;
+    api.put("pods", podObject({ name, uid, instance, node, claim, part, settings: { ...settings, limitMiB }, ownership }));
+    if (node === undefined) this.#reporter.reportObstacle("unschedulable");
+    else world.schedule(200 + world.random.next() * 1800, () => this.#start());
   }
 
   /** Starts the sandbox with its address, then the containers. */
@@ -112,6 +115,11 @@ export class SimPod implements PodState {
     const site: Site = { ip: this.#shared.newAddress(), host: this.host, listeners: new Map() };
     this.site = site;
     network.sites.set(site.ip, site);
+    if (this.obstacle !== undefined) {
+      this.#reporter.reportObstacle(this.obstacle);
+      if (this.obstacle === "crash" && this.part.redis && this.part.sentinel) this.#containers.startSentinel();
+      return;
+    }
     if (this.part.sentinel) this.#containers.startSentinel();
     if (this.part.redis) this.#containers.startRedis();
     this.#containers.startArchiver(site);
@@ -296,9 +304,24 @@ export class SimPod implements PodState {
     world.schedule(300 + world.random.next() * 2500, () => this.#end());
   }
 
+  addFinalizer(): void {
+    this.#finalizer = "set";
+  }
+
+  removeFinalizer(): void {
+    const hasEnded = this.#finalizer === "keeps the pod";
+    this.#finalizer = undefined;
+    if (hasEnded) this.#end();
+  }
+
   #end(): void {
     if (this.#gone) return;
     this.#stop(false);
+    if (this.#finalizer !== undefined && this.object !== undefined) {
+      this.#finalizer = "keeps the pod";
+      this.#reporter.reportEnd();
+      return;
+    }
     this.#gone = true;
     if (this.object !== undefined) this.#shared.api.remove("pods", NAMESPACE, this.name);
   }

@@ -8,6 +8,7 @@ import type { Host } from "../world/world.ts";
 import { NAMESPACE } from "./controllers.ts";
 import { isReady, SimPod } from "./pod.ts";
 import type { Part } from "./pod-object.ts";
+import type { StartObstacle } from "./pod-status.ts";
 import type { PodWorld } from "./pod-world.ts";
 import { type Template, WorkloadObjects } from "./workload-objects.ts";
 
@@ -31,6 +32,7 @@ export interface WorkloadOptions {
 
 const PLAIN: Part = { plain: true, redis: true, sentinel: false, role: undefined };
 const PLAIN_TEMPLATE: Template = { revision: "7d9c5b8f64", cluster: undefined };
+const NO_NODE: Host = { name: "no-node", clockOffset: 0 };
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
 /** As long as the shortest pod-template-hash, or the handlers could not derive the Deployment from the name of a pod that is gone. */
@@ -54,6 +56,10 @@ export class Workload {
   readonly #revisions = [revisionName(0)];
   #rollouts = 0;
   #isRefused = false;
+  /** what keeps new pods of the present revision from starting */
+  obstacle: StartObstacle | undefined;
+  /** while the rollout of a Deployment stands: the size of each ReplicaSet, by revision */
+  #replicaSets: ReadonlyMap<string, number> | undefined;
 
   constructor(shared: PodWorld, options: WorkloadOptions) {
     const { name, stateful, plain = false, ordered = false, part } = options;
@@ -116,6 +122,24 @@ export class Workload {
     if (this.#objects.template !== PLAIN_TEMPLATE) this.#objects.setTemplate(this.#groupTemplate);
   }
 
+  /** Takes only the first step of a rollout, with the default strategy: 25 % of a Deployment's pods, or one of a StatefulSet. */
+  beginRollout(): void {
+    const former = this.revision;
+    this.revise("new");
+    const [surge, unavailable] = [Math.ceil(this.replicas / 4), Math.floor(this.replicas / 4)];
+    if (this.#options.stateful) this.#delete(this.living.filter((pod) => ordinalOf(pod) === this.replicas - 1));
+    else
+      this.#replicaSets = new Map([
+        [former, this.replicas - unavailable],
+        [this.revision, surge + unavailable],
+      ]);
+  }
+
+  abandonRollout(): void {
+    this.revise("former");
+    this.#replicaSets = undefined;
+  }
+
   /** Lets the API server refuse new pods, as a full ResourceQuota does. */
   refusePods(isRefused: boolean): void {
     this.#isRefused = isRefused;
@@ -132,7 +156,8 @@ export class Workload {
     const { world, api } = this.#shared;
     if (api.state === "well") {
       if (this.#options.stateful) this.#keepStatefulSet();
-      else this.#keepDeployment();
+      else if (this.#replicaSets === undefined) this.#keepDeployment();
+      else for (const [revision, size] of this.#replicaSets) this.#keepReplicaSet(revision, size);
       this.#report();
     }
     world.schedule(150 + world.random.next() * 100, () => this.#keep());
@@ -157,10 +182,20 @@ export class Workload {
     for (let missing = this.replicas - ofGroup.length; missing > 0; missing -= 1) this.#make(this.#newName(this.revision));
     for (let missing = this.plainReplicas - plain; missing > 0; missing -= 1)
       this.#make(this.#newName(PLAIN_TEMPLATE.revision), PLAIN);
-    if (ofGroup.length <= this.replicas) return;
+    this.#shrink(ofGroup, this.replicas);
+  }
+
+  #keepReplicaSet(revision: string, size: number): void {
+    const pods = this.living.filter((pod) => !pod.ending && pod.revision === revision);
+    if (pods.length < size) this.#make(this.#newName(revision), this.part, revision);
+    this.#shrink(pods, size);
+  }
+
+  #shrink(pods: SimPod[], size: number): void {
+    if (pods.length <= size) return;
     // A ReplicaSet keeps its ready pods, then those that cost most to delete, then the oldest (ActivePodsWithRanks).
-    ofGroup.sort((a, b) => Number(isReady(b)) - Number(isReady(a)) || deletionCostOf(b) - deletionCostOf(a));
-    this.#delete(ofGroup.slice(this.replicas));
+    pods.sort((a, b) => Number(isReady(b)) - Number(isReady(a)) || deletionCostOf(b) - deletionCostOf(a));
+    this.#delete(pods.slice(size));
   }
 
   #delete(pods: readonly SimPod[]): void {
@@ -183,12 +218,13 @@ export class Workload {
     return `${this.#options.name}-${revision}-${"abcdefghijklmnopqrstuvwxyz"[count % 26]}${String(count).padStart(4, "0")}`;
   }
 
-  #make(name: string, part = this.part): void {
+  #make(name: string, part = this.part, ofGroup: string = this.revision): void {
     if (this.#isRefused) {
       this.#objects.reportRefusal();
       return;
     }
-    const host = this.#place();
+    const obstacle = ofGroup === this.revision ? this.obstacle : undefined;
+    const host = obstacle === "unschedulable" ? NO_NODE : this.#place();
     if (host === undefined) return;
     const claim = this.#hasClaims ? `data-${name}` : undefined;
     let disk: Disk = { kind: this.#shared.settings.persistence, head: EMPTY, replid: "", modifiedAt: 0 };
@@ -197,10 +233,10 @@ export class Workload {
       this.#volumes.set(claim, disk);
       this.#objects.ensureClaim(claim);
     }
-    const revision = part.plain === true ? PLAIN_TEMPLATE.revision : this.revision;
+    const revision = part.plain === true ? PLAIN_TEMPLATE.revision : ofGroup;
     const ownership = this.#objects.ownershipOf(name, revision);
     this.#made += 1;
-    this.pods.push(new SimPod(this.#shared, { name, host, disk, part, revision, claim, ownership }));
+    this.pods.push(new SimPod(this.#shared, { name, host, disk, part, revision, claim, ownership }, obstacle));
   }
 
   /** The usable node with the fewest pods of this workload. */
