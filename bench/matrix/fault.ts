@@ -33,6 +33,8 @@ export interface MatrixFault {
   readonly smallDisk?: boolean;
   /** the fault picks a different target in each run. The report lists the targets that were passed to `Scene.note` */
   readonly varies?: boolean;
+  /** Brings the group into the state in which the fault finds it. `act` must undo that too. */
+  prepare?(stack: RedisHaStack): Promise<void>;
   /** Causes the fault and undoes it. Does not have to wait until the group has recovered. */
   act(scene: Scene): Promise<void>;
 }

@@ -19,12 +19,13 @@ import { Site } from "../failover/site.ts";
 import type { Faults, MatrixFault } from "./fault.ts";
 import { BUSY } from "./faults/busy.ts";
 import { CLUSTER } from "./faults/cluster.ts";
+import { LASTING } from "./faults/lasting.ts";
 import { NETWORK } from "./faults/network.ts";
 import { PROCESSES } from "./faults/processes.ts";
 import { type MatrixSample, runFault } from "./run.ts";
 import { type MatrixResults, writeMatrix } from "./table.ts";
 
-const FAULTS: Faults = { ...PROCESSES, ...NETWORK, ...CLUSTER, ...BUSY };
+const FAULTS: Faults = { ...PROCESSES, ...NETWORK, ...CLUSTER, ...BUSY, ...LASTING };
 const NODES = 4;
 
 const values = readOptions("matrix", "Causes every fault on a real cluster, and checks the invariants after each.", {
@@ -96,6 +97,7 @@ say(`${results.samples.length} runs finished, ${results.failures.length} failed`
 async function attempt(name: string, fault: MatrixFault, run: number): Promise<void> {
   try {
     const { stack, clients } = await groupFor(fault);
+    await fault.prepare?.(stack);
     const { node } = await stack.master();
     const client = fault.clientWithMaster === true ? await clientOn(stack, clients, node) : stack.group.client;
     const sample = await runFault({ stack, client, name, fault, run, durable: values.durable, logs: logsOf(name) });

@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
 import { heal, nodeExec, nodeNames, partition } from "../../scripts/cluster/cluster.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { MISTYPED_IMAGE, untilStuck } from "../../scripts/driver/stuck-pods.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { test } from "./lib/scenario.ts";
@@ -28,9 +29,9 @@ async function writeFrom(node: string, ip: string, password: string): Promise<st
   return (await nodeExec(node, ["bash", "-c", script], { name: ownCluster(), timeoutMs: 5000 })).stdout.trim();
 }
 
-test("two of five pods are cut off: their master refuses writes, and the other three go on", { timeout: 300_000 }, async ({
-  space,
-}) => {
+test("two of five pods are cut off in a stuck rollout: their master refuses writes, and the other three go on", {
+  timeout: 300_000,
+}, async ({ space }) => {
   const cluster = { name: ownCluster() };
   const [small = "", large = ""] = nodeNames(cluster);
   const group = space.group();
@@ -46,6 +47,11 @@ test("two of five pods are cut off: their master refuses writes, and the other t
   });
   const others = (await group.pods()).flatMap(({ spec, status }) => (spec?.nodeName === large ? (status?.podIP ?? []) : []));
 
+  // With a vote for the pod that never starts, the other three would be no majority.
+  const kubectl = (...args: string[]): Promise<unknown> => group.k8s.kubectl(["-n", space.namespace, ...args]);
+  await kubectl("patch", "deployment", small, "-p", MISTYPED_IMAGE);
+  await untilStuck(group);
+
   await partition(small, cluster);
   try {
     await waitUntil("a master among the three", WHOLE_MS, async () => {
@@ -58,6 +64,7 @@ test("two of five pods are cut off: their master refuses writes, and the other t
   } finally {
     await heal(small, cluster);
   }
+  await waitUntil("the end of the rollout", WHOLE_MS, () => kubectl("rollout", "undo", "deployment", small));
   await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(FIVE));
   const master = await group.master();
   expect(await space.client.command(await group.at(master.ip), "GET", "side")).toBe(large);
