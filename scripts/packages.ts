@@ -11,6 +11,9 @@ export interface BundledPackage {
   readonly version: string;
   readonly license?: string;
   readonly homepage?: string;
+  readonly description?: string;
+  readonly author?: string | { readonly name: string };
+  readonly repository?: string | { readonly url: string };
 }
 
 const FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/;

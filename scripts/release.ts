@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { buildProgram, DIST, PROGRAM } from "./bundle.ts";
 import { licenseFile } from "./licenses.ts";
 import { type BundledPackage, packagesIn } from "./packages.ts";
-import { installedPackages, sbomOf } from "./sbom.ts";
+import { sbomOf } from "./sbom.ts";
 
 export const LICENSES = "LICENSES.txt";
 export const SBOM = "redis-ha.cdx.json";
@@ -14,6 +14,6 @@ export const PROGRAM_FILES = [PROGRAM, LICENSES, SBOM];
 export async function release(folder: string = DIST): Promise<BundledPackage[]> {
   const packages = packagesIn(await buildProgram(folder));
   await writeFile(join(folder, LICENSES), licenseFile(packages));
-  await writeFile(join(folder, SBOM), `${JSON.stringify(sbomOf(packages, await installedPackages()), undefined, 2)}\n`);
+  await writeFile(join(folder, SBOM), `${JSON.stringify(sbomOf(packages), undefined, 2)}\n`);
   return packages;
 }

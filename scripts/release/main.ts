@@ -30,8 +30,6 @@ async function buildOnlyProgram(command: Command): Promise<void> {
 
 /** Only informs: users build a published version for their own registry, and need not test it again. */
 async function sayWhatIsUntested(): Promise<void> {
-  // npm builds the program during each installation.
-  if (env.npm_lifecycle_event === "prepare") return;
   try {
     console.error(describeUntested(await step("look up the results of the tests", async () => await testedIn(checkoutAt(ROOT)))));
   } catch (error) {
@@ -56,8 +54,8 @@ program
   .option("--tag <tag>", "the Git tag; fails unless package.json and CHANGELOG.md have its version")
   .option("--json", "print JSON")
   .action(async ({ out, json, ...options }: BuildOptions & { out?: string; json?: boolean }, command: Command) => {
-    await sayWhatIsUntested();
     if (out === undefined) return await buildOnlyProgram(command);
+    await sayWhatIsUntested();
     if (options.registry === NO_REGISTRY)
       say(`without --registry, the manifests name ${NO_REGISTRY}, and you cannot push the release`);
     print(await buildRelease(out, options), json);
