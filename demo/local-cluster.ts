@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Binaries, buildBinaries, quickBinaries } from "../scripts/cluster/build/all.ts";
 import { installPackages } from "../scripts/cluster/build/debian.ts";
+import { hasGo } from "../scripts/cluster/build/go.ts";
 import { kubernetesPath } from "../scripts/cluster/build/kubernetes.ts";
 import { buildPause } from "../scripts/cluster/build/node-tools.ts";
 import { downloadOfficial, officialPath, Unreachable } from "../scripts/cluster/build/official.ts";
@@ -13,9 +14,9 @@ import { packagesObstacle } from "../scripts/cluster/build/packages.ts";
 import { buildProjectImages, down, up } from "../scripts/cluster/cluster.ts";
 import { imageArchive } from "../scripts/cluster/images/catalog.ts";
 import { CACHE } from "../scripts/cluster/paths.ts";
-import { succeeds } from "../scripts/cluster/process.ts";
+import { HOST_OF_CLUSTER, missingOf } from "../scripts/cluster/prerequisites.ts";
 import { step } from "../scripts/cluster/progress.ts";
-import { DEFAULT_KUBERNETES, kubernetesVersion, NEWEST_KUBERNETES } from "../scripts/cluster/versions.ts";
+import { DEFAULT_KUBERNETES, GO, kubernetesVersion, NEWEST_KUBERNETES } from "../scripts/cluster/versions.ts";
 import { connectK8s, installFromSources } from "../scripts/driver/k8s.ts";
 import { REDIS_IMAGE } from "./adoption.ts";
 import type { DemoCluster, Offer, Way } from "./ways.ts";
@@ -26,8 +27,13 @@ const VERSION = kubernetesVersion(NEWEST_KUBERNETES);
 const official: Origin = async (version) => ({ ...(await downloadOfficial(version)), pause: await buildPause() });
 
 function asRoot(name: string, check: () => Promise<Offer>): Way {
-  const isRoot = process.platform === "linux" && process.getuid?.() === 0;
-  return { name, check: isRoot ? check : async () => ({ why: "it needs Linux and root" }) };
+  return {
+    name,
+    check: async () => {
+      const missing = await missingOf(HOST_OF_CLUSTER);
+      return missing.length === 0 ? await check() : { why: `it needs ${missing.join(", and ")}` };
+    },
+  };
 }
 
 /** Returns the `Way` that reuses the Kubernetes binaries of an earlier demo or test. It prefers optimized builds. */
@@ -76,12 +82,12 @@ export function fromDownload(name: string): Way {
 /** Returns the `Way` that compiles Kubernetes from source. */
 export function fromSource(name: string): Way {
   return asRoot("source", async () =>
-    (await succeeds("go", ["version"]))
+    (await hasGo())
       ? {
           why: "Go can compile Kubernetes, in 10 to 25 minutes; to save them, install micromamba",
           start: () => start(name, quickBinaries),
         }
-      : { why: "Go is not installed" },
+      : { why: `Go ${GO} or newer is not installed` },
   );
 }
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { kill } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
  * its daemons and containers can be found and killed. The cgroups of pods are nested in their node's cgroup.
  */
 type Hierarchies = {
-  /** true if the host has only cgroup v2 */
+  /** true if the kubelet uses cgroup v2 */
   unified: boolean;
   /** the mount points under which the cgroups of machines and pods are created */
   roots: string[];
@@ -18,24 +18,36 @@ type Hierarchies = {
   all: string[];
 };
 
+const MOUNT_POINT = "/sys/fs/cgroup";
 const MAX_WAIT_MS = 15_000;
 const REAP_WAIT_MS = 300;
 
-function hierarchies(): Hierarchies {
-  const mounts = readFileSync("/proc/self/mountinfo", "utf8")
-    .split("\n")
-    .map((line) => line.split(" - "));
+export function hierarchies(mountTable: string = readFileSync("/proc/self/mountinfo", "utf8")): Hierarchies {
+  const mounts = mountTable.split("\n").map((line) => line.split(" - "));
   const ofType = (type: string): string[] =>
     mounts.flatMap(([left, right]) => (right?.startsWith(`${type} `) === true ? (left?.split(" ")[4] ?? []) : []));
+  // As for the kubelet, this mount alone decides. VPN clients and network plugins mount further hierarchies.
+  if (ofType("cgroup2").includes(MOUNT_POINT))
+    return { unified: true, roots: [MOUNT_POINT], tracking: MOUNT_POINT, all: [MOUNT_POINT] };
   const v1Roots = [...new Set(ofType("cgroup"))];
   const [unified] = ofType("cgroup2");
-  if (v1Roots.length === 0) {
-    if (unified === undefined) throw new Error("no control groups are mounted on this machine (/sys/fs/cgroup)");
-    return { unified: true, roots: [unified], tracking: unified, all: [unified] };
-  }
+  if (v1Roots.length === 0) throw new Error(`no control groups are mounted on this machine (${MOUNT_POINT})`);
   const tracking = v1Roots.find((root) => root.endsWith("/freezer"));
   if (tracking === undefined) throw new Error("the freezer control group is not mounted on this machine");
   return { unified: false, roots: v1Roots, tracking, all: unified === undefined ? v1Roots : [...v1Roots, unified] };
+}
+
+/** Says what this machine's cgroups lack for a kubelet, or returns undefined. */
+export function cgroupsObstacle(): string | undefined {
+  try {
+    const { unified, tracking } = hierarchies();
+    accessSync(tracking, constants.W_OK);
+    // Only the host's root cgroup, which has no type, may both have processes and pass controllers on.
+    const isOccupied = unified && existsSync(join(tracking, "cgroup.type")) && readProcesses(tracking).length > 0;
+    return isOccupied ? "this container has its own cgroup namespace" : undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
 }
 
 /** Creates a cgroup in every hierarchy, and prepares it so that a kubelet can add the cgroups of pods. */
@@ -48,7 +60,7 @@ export function makeCgroup(path: string): void {
       current = join(current, part);
       mkdirSync(current, { recursive: true });
       // Copy the parent's CPUs and NUMA nodes. In cgroup v1 a new cpuset has neither, so no process could join it.
-      for (const file of ["cpuset.cpus", "cpuset.mems"]) inherit(current, file);
+      if (!unified) for (const file of ["cpuset.cpus", "cpuset.mems"]) inherit(current, file);
     }
     if (unified) enableControllers(current);
   }
@@ -95,12 +107,13 @@ export function processesIn(cgroup: string): number[] {
   return groupsBelow(join(hierarchies().tracking, cgroup)).flatMap((group) => readProcesses(group));
 }
 
+/** cgroup v2 lists a process that has no ID in our PID namespace as 0. A signal to 0 would hit our own process group. */
 function readProcesses(group: string): number[] {
   try {
     return readFileSync(join(group, "cgroup.procs"), "utf8")
       .split("\n")
-      .filter((line) => line !== "")
-      .map(Number);
+      .map(Number)
+      .filter((id) => id > 0);
   } catch {
     // The cgroup is gone.
     return [];
@@ -126,7 +139,9 @@ export async function killCgroup(cgroup: string): Promise<void> {
     if (performance.now() > end) throw new Error(`cannot kill the processes ${processesIn(cgroup).join(", ")} of ${group}`);
     const freezer = join(group, "freezer.state");
     if (!unified) writeFileSync(freezer, "FROZEN");
-    if (unified) writeFileSync(join(group, "cgroup.kill"), "1");
+    // Only cgroup v2 has this file, from Linux 5.14.
+    const killAll = join(group, "cgroup.kill");
+    if (existsSync(killAll)) writeFileSync(killAll, "1");
     for (const id of processesIn(cgroup)) {
       killed.add(id);
       killQuietly(id);

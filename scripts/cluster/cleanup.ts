@@ -1,10 +1,9 @@
-import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { killCgroup, removeCgroup } from "./cgroups.ts";
 import { restoreHostSettings } from "./host-settings.ts";
 import type { Layout } from "./layout.ts";
 import { unmountBelow } from "./mounts.ts";
 import { removeNetwork } from "./network.ts";
-import { STATE } from "./paths.ts";
 import { listClusters } from "./state.ts";
 
 /** Removes a cluster's processes, mounts, network and files from the host. Works even if the cluster has crashed. */
@@ -15,5 +14,4 @@ export async function removeCluster(layout: Layout): Promise<void> {
   rmSync(layout.dir, { recursive: true, force: true });
   if (listClusters().length > 0) return;
   restoreHostSettings();
-  if (existsSync(STATE) && readdirSync(STATE).length === 0) rmdirSync(STATE);
 }

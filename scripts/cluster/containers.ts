@@ -73,7 +73,7 @@ async function findContainer(
 
 /**
  * Sets the memory limit of a running container, as `resources.limits.memory` would. If the container needs more memory,
- * the kernel kills one of its processes.
+ * the kernel kills one of its processes, or with cgroup v2 all of them.
  */
 export async function limitMemory(
   namespace: string,

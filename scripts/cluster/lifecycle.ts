@@ -4,7 +4,7 @@ import { type Api, connectApi } from "./api.ts";
 import { type Binaries, buildBinaries, chooseKubernetes } from "./build/all.ts";
 import { installPackages } from "./build/debian.ts";
 import { makeCertificates } from "./certs.ts";
-import { makeCgroup } from "./cgroups.ts";
+import { killCgroup, makeCgroup } from "./cgroups.ts";
 import { removeCluster } from "./cleanup.ts";
 import { apiServerLog, startApiServer, startControllers } from "./controlplane.ts";
 import { evenOutCpuWeights } from "./cpu-weights.ts";
@@ -21,6 +21,7 @@ import { makeNetwork } from "./network.ts";
 import { importImages, startContainerd, startKubelet } from "./node.ts";
 import { createBaseObjects } from "./objects.ts";
 import { CACHE } from "./paths.ts";
+import { HOST_OF_CLUSTER, requirePrerequisites } from "./prerequisites.ts";
 import { waitFor } from "./process.ts";
 import { say, step } from "./progress.ts";
 import { waitForDns, waitForNodes } from "./ready.ts";
@@ -46,7 +47,7 @@ export type UpOptions = {
 };
 
 export const DEFAULT_NAME = "redis-ha";
-const API_TIMEOUT_MS = 60_000;
+const API_TIMEOUT_MS = 300_000;
 const DEFAULT_IMAGES = ["docker.io/library/redis:7"];
 
 /**
@@ -54,7 +55,11 @@ const DEFAULT_IMAGES = ["docker.io/library/redis:7"];
  * images of `options`.
  */
 export async function up(options: UpOptions = {}): Promise<Layout> {
-  requireRoot();
+  // A caller that brings its own programs has checked their source.
+  await requirePrerequisites(
+    options.binaries === undefined ? [...HOST_OF_CLUSTER, "kubernetes"] : HOST_OF_CLUSTER,
+    options.kubernetes,
+  );
   const name = checkName(options.name ?? DEFAULT_NAME);
   const version = chooseKubernetes(options.kubernetes);
   return await withLock(join(CACHE, "locks", `cluster-${name}`), `a start or stop of the cluster ${name}`, async () => {
@@ -76,12 +81,21 @@ export async function up(options: UpOptions = {}): Promise<Layout> {
     const record = await createRecord(wanted);
     const layout = layoutOf(name, record.index, record.nodes, record.ipFamily);
     await step(`start the cluster ${name} (Kubernetes ${version}, ${record.nodes} nodes)`, async () => {
-      await start(layout, binaries, store, record.auditLog);
+      await start(layout, binaries, store, record.auditLog).catch(async (error: unknown) => {
+        await abandon(layout);
+        throw error;
+      });
     });
     for (const node of layout.nodes) await recordImport(node, archives);
     writeRecord({ ...record, ready: true });
     return layout;
   });
+}
+
+/** Ends the daemons of a cluster that has failed to start. Its files stay, because the error points to the logs. */
+async function abandon({ name, cgroup, logs }: Layout): Promise<void> {
+  say(`the start failed; ending its daemons. Read ${logs}, then remove the rest: npm run cluster -- down --name ${name}`);
+  await killCgroup(cgroup);
 }
 
 const given = ({

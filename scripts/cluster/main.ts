@@ -8,6 +8,7 @@ import { allImages, archivesOf, imageArchive } from "./images/catalog.ts";
 import { buildProjectImages } from "./images/project.ts";
 import { DEFAULT_NAME, down, up } from "./lifecycle.ts";
 import { heal, kubeconfigPath, kubectlCommand, load, nodeCommand, partition, poweroff, poweron } from "./operate.ts";
+import { requirePrerequisites } from "./prerequisites.ts";
 import { runAttached } from "./process.ts";
 import { step } from "./progress.ts";
 import { printStatus } from "./status.ts";
@@ -105,6 +106,7 @@ program
   .option("--image <image...>", "images to make too, by name", [])
   .option("--project", "build the project's own images too", false)
   .action(async ({ kubernetes, image, project }: { kubernetes?: string; image: string[]; project: boolean }) => {
+    await requirePrerequisites(["debian", "root", "kubernetes"], kubernetes);
     await installPackages();
     const programs = buildBinaries(chooseKubernetes(kubernetes)).then(downloadCrun);
     const ownImages = project ? programs.then(async () => await buildProjectImages()) : programs;

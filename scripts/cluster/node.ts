@@ -11,7 +11,7 @@ import { cniConfig, containerdConfig, kubeletConfig, podsCgroup } from "./node-c
 import { run, waitFor } from "./process.ts";
 import { readRecord } from "./state.ts";
 
-const SOCKET_TIMEOUT_MS = 20_000;
+const SOCKET_TIMEOUT_MS = 120_000;
 
 /**
  * A shell script that gives a node its own /run and /var/log, in the node's mount namespace. The node's programs can

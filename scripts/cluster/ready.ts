@@ -6,7 +6,7 @@ import type { Layout } from "./layout.ts";
 import { runInside } from "./node.ts";
 import { waitFor } from "./process.ts";
 
-const TIMEOUT_MS = 90_000;
+const TIMEOUT_MS = 300_000;
 
 type NodeList = {
   items: {

@@ -8,7 +8,7 @@ export const KUBERNETES: Readonly<Record<string, string>> = {
   "1.34": "1.34.3",
   "1.30": "1.30.3",
 };
-/** The versions that conda-forge has. All others are compiled. */
+/** The versions that conda-forge has. All others are official binaries, or compiled. */
 export const PACKAGED_KUBERNETES: readonly string[] = ["1.34.3", "1.30.3"];
 /** The newest version of conda-forge. */
 export const DEFAULT_KUBERNETES = "1.34";
@@ -52,8 +52,21 @@ export const HELM = { 3: "3.19.0", 4: "4.2.0" } as const;
 /** The name under which containerd and the kubelet look for the pause image. */
 export const PAUSE_IMAGE = "registry.k8s.io/pause:3.10";
 
-/** Debian packages that the host needs, each with a file that shows whether it is installed. */
+/** The oldest Go that compiles Kubernetes. */
+export const GO = "1.26";
+
+/** Debian packages for the tests with real servers, each with a file that shows whether it is installed. */
+export const BASIC_PACKAGES = {
+  "ca-certificates": "/etc/ssl/certs/ca-certificates.crt",
+  curl: "/usr/bin/curl",
+  "debian-archive-keyring": "/usr/share/keyrings/debian-archive-keyring.gpg",
+  gcc: "/usr/bin/gcc",
+  "libc6-dev": "/usr/include/stdio.h",
+} as const;
+
+/** The same for the host of a cluster. */
 export const DEBIAN_PACKAGES: Readonly<Record<string, string>> = {
+  ...BASIC_PACKAGES,
   iptables: "/usr/sbin/iptables",
   conntrack: "/usr/sbin/conntrack",
   ethtool: "/usr/sbin/ethtool",
@@ -63,7 +76,6 @@ export const DEBIAN_PACKAGES: Readonly<Record<string, string>> = {
   nftables: "/usr/sbin/nft",
   "libseccomp-dev": "/usr/include/seccomp.h",
   "pkg-config": "/usr/bin/pkg-config",
-  gcc: "/usr/bin/gcc",
   "util-linux": "/usr/bin/nsenter",
 };
 

@@ -7,6 +7,7 @@ import { chmod, mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/prom
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { DEBIAN_KEYRING, debianMirror } from "../../scripts/cluster/build/debian.ts";
 import { withLock } from "../../scripts/cluster/lock.ts";
 import { ARCHITECTURE } from "../../scripts/cluster/versions.ts";
 import { busyboxProgram } from "../../scripts/release/inputs.ts";
@@ -94,8 +95,8 @@ export const busyboxBinary = (): Promise<string> => busyboxProgram(ARCHITECTURE)
 
 async function fetchServer(name: "redis" | "valkey", suite: string, folder: string): Promise<void> {
   await assemble(folder, async (work) => {
-    const architecture = await unpack([`${name}-server`, `${name}-tools`], suite, work);
-    await wrap(name, work, folder, architecture);
+    await unpack([`${name}-server`, `${name}-tools`], suite, work);
+    await wrap(name, work, folder);
     await writeFile(join(work, "done"), "");
   });
 }
@@ -117,10 +118,9 @@ async function assemble(folder: string, fill: (work: string) => Promise<void>): 
 
 /**
  * Downloads packages and their libraries, and unpacks them to `work`/root. Does not change the system's apt lists or
- * apt cache. Returns the machine's architecture.
+ * apt cache.
  */
-async function unpack(wanted: readonly string[], suite: string, work: string): Promise<string> {
-  const { sites, architecture } = await mirrors();
+async function unpack(wanted: readonly string[], suite: string, work: string): Promise<void> {
   const lists = join(work, "apt");
   for (const part of ["lists/partial", "cache/archives/partial", "parts", "debs"])
     await mkdir(join(lists, part), { recursive: true });
@@ -135,7 +135,7 @@ async function unpack(wanted: readonly string[], suite: string, work: string): P
     ["APT::Get::List-Cleanup", "0"],
     ["APT::Sandbox::User", "root"],
   ].flatMap(([key, value]) => ["-o", `${key}=${value}`]);
-  await writeFile(join(lists, "sources.list"), sites.map((site) => `deb ${site} ${suite} main\n`).join(""));
+  await writeFile(join(lists, "sources.list"), `deb [signed-by=${DEBIAN_KEYRING}] ${await debianMirror()} ${suite} main\n`);
   await run("apt-get", [...options, "update"], { cwd: lists });
   const plan = await run("apt-get", [...options, "install", "--simulate", "--no-install-recommends", ...wanted], {
     maxBuffer: 1 << 24,
@@ -148,14 +148,13 @@ async function unpack(wanted: readonly string[], suite: string, work: string): P
   await mkdir(root, { recursive: true });
   for (const deb of await readdir(join(lists, "debs"))) await run("dpkg-deb", ["-x", join(lists, "debs", deb), root]);
   await rm(lists, { recursive: true });
-  return architecture;
 }
 
 /**
  * Writes scripts in bin/ that start the programs with their own dynamic loader. The scripts use paths below `folder`,
  * because `assemble` later renames `work` to `folder`.
  */
-async function wrap(name: string, work: string, folder: string, architecture: string): Promise<void> {
+async function wrap(name: string, work: string, folder: string): Promise<void> {
   const bin = join(work, "bin");
   await mkdir(bin, { recursive: true });
   const root = join(work, "root");
@@ -163,7 +162,7 @@ async function wrap(name: string, work: string, folder: string, architecture: st
   const paths = stdout.trim().split("\n");
   const loader = paths.find((path) => path.includes("/ld-linux"));
   const libc = paths.find((path) => path.endsWith("/libc.so.6"));
-  if (loader === undefined || libc === undefined) throw new Error(`no loader for ${architecture} in ${root}`);
+  if (loader === undefined || libc === undefined) throw new Error(`no loader for ${ARCHITECTURE} in ${root}`);
   const triplet = libc.split("/").at(-2) ?? "";
   const inFolder = (path: string): string => path.replace(work, folder);
   const libraries = [`lib/${triplet}`, `usr/lib/${triplet}`].map((path) => join(folder, "root", path)).join(":");
@@ -172,26 +171,6 @@ async function wrap(name: string, work: string, folder: string, architecture: st
     await writeFile(join(bin, program), script);
     await chmod(join(bin, program), 0o755);
   }
-}
-
-/** The Debian mirrors in this machine's apt configuration, and the machine's architecture. */
-async function mirrors(): Promise<{ sites: string[]; architecture: string }> {
-  const { stdout } = await run("apt-get", [
-    "indextargets",
-    "--format",
-    "$(SITE) $(RELEASE) $(ARCHITECTURE)",
-    "Created-By: Packages",
-    "Origin: Debian",
-  ]);
-  const lines = stdout
-    .trim()
-    .split("\n")
-    .map((line) => line.split(" "))
-    .filter(([site, release]) => site !== undefined && release !== undefined && !/-(security|updates|backports)$/.test(release));
-  const sites = [...new Set(lines.map(([site]) => site ?? ""))].filter((site) => site !== "" && !site.includes("security"));
-  const architecture = lines[0]?.[2] ?? "";
-  if (sites.length === 0) throw new Error("apt has no Debian archive configured; run `apt-get update` first");
-  return { sites, architecture };
 }
 
 /** Runs `work` while no other process writes to the cache. */

@@ -5,27 +5,32 @@ import { withLock } from "../lock.ts";
 import { BUILD_LOGS, CACHE } from "../paths.ts";
 import { run } from "../process.ts";
 import { step } from "../progress.ts";
-import { DEBIAN_PACKAGES } from "../versions.ts";
+import { BASIC_PACKAGES, DEBIAN_PACKAGES } from "../versions.ts";
 
-export const DEBIAN_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg";
+export const DEBIAN_KEYRING = BASIC_PACKAGES["debian-archive-keyring"];
+const DEFAULT_MIRROR = "http://deb.debian.org/debian";
 
-/** Installs the Debian packages that are missing on the host. */
-export async function installPackages(): Promise<void> {
-  await install(DEBIAN_PACKAGES);
-}
+/** The name of each package, and a file that it contains. */
+type Packages = Readonly<Record<string, string>>;
+
+export const hasApt = (): boolean => existsSync("/usr/bin/apt-get");
+export const canInstallPackages = (): boolean => hasApt() && process.getuid?.() === 0;
+export const missingPackages = (packages: Packages): string[] =>
+  Object.keys(packages).filter((name) => !existsSync(packages[name] ?? ""));
 
 /** Installs a Debian package if it is missing. The package counts as installed if the path `file` exists. */
 export async function installPackage(name: string, file: string): Promise<void> {
-  await install({ [name]: file });
+  await installPackages({ [name]: file });
 }
 
-/** @param packages the name of each package, and a file that it contains */
-async function install(packages: Readonly<Record<string, string>>): Promise<void> {
-  const missing = (): string[] => Object.keys(packages).filter((name) => !existsSync(packages[name] ?? ""));
+/** Installs the Debian packages that are missing on the host. */
+export async function installPackages(packages: Packages = DEBIAN_PACKAGES): Promise<void> {
+  const missing = (): string[] => missingPackages(packages);
   if (missing().length === 0) return;
-  if (!existsSync("/usr/bin/apt-get")) {
+  if (!hasApt()) {
     throw new Error(`this machine has no apt-get; install these by hand (names of Debian): ${missing().join(", ")}`);
   }
+  if (!canInstallPackages()) throw new Error(`packages are missing; run: sudo apt-get install ${missing().join(" ")}`);
   await withLock(join(CACHE, "locks", "apt"), "the installation of Debian packages", async () => {
     const names = missing();
     if (names.length === 0) return;
@@ -86,11 +91,17 @@ export async function downloadFromSuite(suite: string, names: readonly string[],
   await run("apt-get", [...settings, "download", ...names], { cwd: folder, log });
 }
 
-/** Returns the environment variable DEBIAN_MIRROR if it is set, and otherwise the mirror that the host's apt uses. */
-export async function debianMirror(): Promise<string> {
+/** Returns the environment variable DEBIAN_MIRROR if it is set. Otherwise Debian uses its own mirror, and other systems the default. */
+export async function debianMirror(
+  osRelease: string = readFileSync("/etc/os-release", "utf8"),
+  apt: Apt = HOST_APT,
+): Promise<string> {
   if (env.DEBIAN_MIRROR !== undefined) return env.DEBIAN_MIRROR;
-  const codename = /^VERSION_CODENAME=(\S+)/m.exec(readFileSync("/etc/os-release", "utf8"))?.[1] ?? "";
-  return await mirrorOf(codename, HOST_APT);
+  if (!/^ID="?debian"?$/m.test(osRelease)) return DEFAULT_MIRROR;
+  const site = await mirrorOf(/^VERSION_CODENAME=(\S+)/m.exec(osRelease)?.[1] ?? "", apt);
+  // Debian's cloud images name a file with mirrors, which the images that are built here would lack.
+  const list = /^mirror\+file:(.+)/.exec(site)?.[1];
+  return list === undefined ? site : (/^http\S+/m.exec(readFileSync(list, "utf8"))?.[0] ?? DEFAULT_MIRROR);
 }
 
 export interface Apt {
@@ -101,7 +112,15 @@ export interface Apt {
 
 const HOST_APT: Apt = {
   lists: async () =>
-    (await run("apt-get", ["indextargets", "--format", "$(SITE) $(CODENAME) $(COMPONENT)", "Created-By: Packages"])).stdout,
+    (
+      await run("apt-get", [
+        "indextargets",
+        "--format",
+        "$(SITE) $(CODENAME) $(COMPONENT)",
+        "Created-By: Packages",
+        "Origin: Debian",
+      ])
+    ).stdout,
   update: () =>
     withLock(join(CACHE, "locks", "apt"), "the update of apt's package lists", () =>
       run("apt-get", ["update", "-o", "DPkg::Lock::Timeout=300"]),
@@ -114,7 +133,7 @@ export async function mirrorOf(codename: string, apt: Apt): Promise<string> {
     (await apt.lists())
       .split("\n")
       .map((line) => line.split(" "))
-      .find(([, suite, component]) => suite === codename && component === "main")?.[0];
+      .find(([site = "", suite, component]) => suite === codename && component === "main" && !site.startsWith("cdrom:"))?.[0];
   const known = await find();
   if (known !== undefined) return known;
   await apt.update();

@@ -1,6 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { env } from "node:process";
 import { type RunResult, run } from "../process.ts";
+import { GO } from "../versions.ts";
 
 export type GoOptions = { log: string; cwd?: string; cgo?: boolean; bin?: string; env?: NodeJS.ProcessEnv };
 
@@ -10,6 +11,13 @@ const STRIPPED = "-s -w";
 export const UNOPTIMIZED: readonly string[] = ["-gcflags=all=-N -l -dwarf=false"];
 /** The value of GOGC (default: 100). A higher value makes builds faster, but they need more memory. */
 const GARBAGE_PERCENT = "400";
+
+/** Whether a Go that can compile Kubernetes is on PATH. That of Debian or Ubuntu is too old. */
+export async function hasGo(): Promise<boolean> {
+  const answer = await run("go", ["version"]).catch(() => undefined);
+  const version = /go(\d+\.\d+)/.exec(answer?.stdout ?? "")?.[1] ?? "0";
+  return version.localeCompare(GO, "en", { numeric: true }) >= 0;
+}
 
 /** Runs the go command with the environment that all builds share. */
 export async function go(args: readonly string[], options: GoOptions): Promise<RunResult> {
@@ -26,7 +34,7 @@ export async function go(args: readonly string[], options: GoOptions): Promise<R
     return await run("go", args, { ...where, env: { ...env, ...extra, ...bin }, log: options.log, timeoutMs: BUILD_TIMEOUT_MS });
   } catch (error) {
     if (error instanceof Error && error.message.includes("ENOENT")) {
-      throw new Error("the go command is not in PATH: install Go 1.26 or newer, the cluster's parts are built from source");
+      throw new Error(`the go command is not in PATH: install Go ${GO} or newer, the cluster's parts are built from source`);
     }
     throw error;
   }

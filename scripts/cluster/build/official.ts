@@ -2,13 +2,14 @@
 import { chmodSync, mkdirSync, renameSync } from "node:fs";
 import { basename, join } from "node:path";
 import { sha256 } from "../images/archive.ts";
-import { run } from "../process.ts";
+import { type RunResult, run } from "../process.ts";
 import { step } from "../progress.ts";
-import { ARCHITECTURE, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, KUBERNETES_COMMANDS, RUNC } from "../versions.ts";
-import type { Binaries } from "./all.ts";
+import { ARCHITECTURE, BASIC_PACKAGES, CNI_PLUGINS, CONTAINERD, COREDNS, ETCD, KUBERNETES_COMMANDS, RUNC } from "../versions.ts";
 import { cached } from "./artifact.ts";
+import { canInstallPackages, installPackages } from "./debian.ts";
+import type { Runtime } from "./node-tools.ts";
 
-type Folders = Omit<Binaries, "pause">;
+type Folders = Runtime & { kubernetes: string };
 /** A file to download: either a single program, or an archive. `depth` is the value for tar's --strip-components. */
 type Download = { folder: keyof Folders; url: string; sums: string } & ({ program: string } | { depth: number });
 type Sites = { kubernetes: string; github: string };
@@ -18,6 +19,8 @@ const SITES: Sites = { kubernetes: "https://dl.k8s.io", github: "https://github.
 const CURL = ["--fail", "--silent", "--show-error", "--location"];
 const CHECKSUM_LIMIT = ["--max-time", "5"];
 const STALL_LIMIT = ["--connect-timeout", "10", "--speed-limit", "1000", "--speed-time", "20"];
+
+let installingCurl: Promise<void> | undefined;
 
 /** Thrown if a file cannot be downloaded. A wrong checksum causes a plain Error instead. */
 export class Unreachable extends Error {}
@@ -69,8 +72,23 @@ export async function downloadOfficial(version: string, sites: Sites = SITES): P
   return { kubernetes: at("kubernetes"), containerd: at("containerd"), runc: at("runc"), cni: at("cni") };
 }
 
+/** Asks only for the checksums, so the answer comes within 5 s. */
+export async function areOfficialReachable(version: string, sites: Sites = SITES): Promise<boolean> {
+  const sums = await Promise.allSettled(downloadsOf(version, sites).map(publishedSum));
+  return sums.every(({ status }) => status === "fulfilled");
+}
+
+/** A minimal system lacks curl. If it cannot be installed, the download says so. */
+async function runCurl(args: readonly string[]): Promise<RunResult> {
+  if (canInstallPackages()) {
+    installingCurl ??= installPackages({ curl: BASIC_PACKAGES.curl, "ca-certificates": BASIC_PACKAGES["ca-certificates"] });
+    await installingCurl;
+  }
+  return await run("curl", [...CURL, ...args], { allowFailure: true });
+}
+
 async function curl(url: string, args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await run("curl", [...CURL, ...args, url], { allowFailure: true }).catch((error: unknown) => {
+  const { code, stdout, stderr } = await runCurl([...args, url]).catch((error: unknown) => {
     throw new Unreachable(String(error));
   });
   if (code !== 0) throw new Unreachable(`${new URL(url).host}: ${stderr.trim()}`);

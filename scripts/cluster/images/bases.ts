@@ -1,8 +1,9 @@
-import { copyFileSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { downloadPackage } from "../build/debian.ts";
+import { busyboxProgram } from "../../release/inputs.ts";
 import { PROJECT } from "../paths.ts";
 import { run } from "../process.ts";
+import { ARCHITECTURE } from "../versions.ts";
 import { writeArchive } from "./archive.ts";
 import { debianRootfs } from "./rootfs.ts";
 
@@ -39,18 +40,12 @@ export async function makeHaproxyImage(tags: readonly string[], target: string, 
 /** Makes a substitute for the busybox image from Debian's static build. */
 export async function makeBusyboxImage(tags: readonly string[], target: string, log: string): Promise<void> {
   const root = `${target}-root`;
-  const download = `${target}-download`;
   for (const folder of ["bin", "etc", "tmp"]) mkdirSync(join(root, folder), { recursive: true });
-  mkdirSync(download);
-  await downloadPackage("busybox-static", download, log);
-  for (const name of readdirSync(download))
-    await run("dpkg-deb", ["--extract", join(download, name), join(download, "files")], { log });
-  copyFileSync(join(download, "files", "bin", "busybox"), join(root, "bin/busybox"));
+  copyFileSync(await busyboxProgram(ARCHITECTURE), join(root, "bin/busybox"));
   const { stdout } = await run(join(root, "bin/busybox"), ["--list"], { log });
   for (const applet of stdout.split("\n").filter((name) => name !== "" && name !== "busybox"))
     symlinkSync("busybox", join(root, "bin", applet));
   writeFileSync(join(root, "etc/passwd"), "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n");
   writeFileSync(join(root, "etc/group"), "root:x:0:\nnobody:x:65534:\n");
-  rmSync(download, { recursive: true });
   await writeArchive(root, tags, { Env: ["PATH=/bin"], Cmd: ["sh"] }, target, log);
 }
