@@ -25,13 +25,24 @@ const OWN_PROCESS = [
   "handlers/cut",
   "handlers/memory-budget",
   "model/settings",
-  // It sets a variable that a module reads when it is loaded.
-  "demo/download",
   // They count the objects or measure the memory of the process.
   "handlers/abandoned",
   "handlers/group-tls",
   "handlers/held-services",
+].map((name) => `test/unit/${name}.test.ts`);
+
+/** `npm run check` needs only Node, on any system. These unit files need more, and form the stage `linux`. */
+const NEED_LINUX = [
+  // They start a real server.
+  "handlers/{address-owner,ask-plain-server,link,link-tls,plain-redis,read-member,stuck-replicas,tls-interruption}",
+  // They use loopback addresses besides 127.0.0.1.
+  "handlers/last-facts",
+  "webhook/{connections,handshakes,namespaces,slow-reviews,turns}",
+  // They need /proc, script, flock and curl, or gcc.
   "handlers/tls-supervisor",
+  "cli/like-kubectl",
+  "demo/download",
+  "pool/grant",
 ].map((name) => `test/unit/${name}.test.ts`);
 
 /** How many clusters run the cluster tests side by side (docs/design/build.md). */
@@ -52,7 +63,7 @@ export default defineConfig({
           ...UNIT,
           name: "unit",
           include: [UNIT_FILES],
-          exclude: [PROCESSES, SEEDS, ...OWN_PROCESS],
+          exclude: [PROCESSES, SEEDS, ...OWN_PROCESS, ...NEED_LINUX],
           isolate: false,
           // Node loads the files itself, as it does for the program. That takes a quarter less CPU time than Vite's loader.
           experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -60,6 +71,8 @@ export default defineConfig({
         },
       },
       { test: { ...UNIT, name: "unit-isolated", include: OWN_PROCESS } },
+      { test: { ...UNIT, name: "linux", include: NEED_LINUX } },
+      { test: { name: "npm", include: ["test/fresh/npm.test.ts"], testTimeout: 600_000, hookTimeout: 120_000 } },
       {
         test: {
           name: "simulation",

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { FULL_RUN } from "../test/full-run.ts";
 import { IMAGES } from "./cluster/images/preloaded.ts";
+import { HOST_OF_CLUSTER, type Need } from "./cluster/prerequisites.ts";
 import { both, program, ROOT, type Run, vitest } from "./stage-runners.ts";
 
 /** Each size contains the one before it. */
@@ -11,6 +12,8 @@ export type Size = (typeof SIZES)[number];
 export interface Stage {
   readonly what: string;
   readonly limitMinutes: number;
+  /** what the stage needs besides Node */
+  readonly needs?: readonly Need[];
   /** The name of a later stage. If set, this stage runs in the background, and the named stage waits for it. */
   readonly inBackgroundUntil?: string;
   /** true: in the background, the stage gets only the CPU time that the other stages do not use */
@@ -64,6 +67,8 @@ const SEEDS = { quick: "25", core: "250" } as const;
 const WITH_COMPILE_CACHE = { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/node") };
 const TSC = "node_modules/typescript/bin/tsc";
 
+const FOR_CLUSTER: readonly Need[] = [...HOST_OF_CLUSTER, "kubernetes"];
+
 const buildParts = (images: readonly string[]): Run =>
   program(["scripts/cluster/main.ts", "build", "--project", ...images.flatMap((image) => ["--image", image])], true);
 
@@ -80,13 +85,18 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 5,
     from: { quick: program(["node_modules/@biomejs/biome/bin/biome", "check", "."]) },
   },
-  shell: { what: "ShellCheck on new shell files", limitMinutes: 5, from: { ci: program(["scripts/shellcheck.ts"]) } },
+  shell: {
+    what: "ShellCheck on new shell files",
+    limitMinutes: 5,
+    needs: ["debian"],
+    from: { ci: program(["scripts/shellcheck.ts"]) },
+  },
   types: {
     what: "the TypeScript compiler, for the program and for the page",
     limitMinutes: 5,
     from: { quick: both(program([TSC, "--noEmit"]), program([TSC, "--noEmit", "-p", "page/browser"])) },
   },
-  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, from: { all: inFull("hostile") } },
+  hostile: { what: "servers that misbehave on purpose", limitMinutes: 10, needs: ["debian"], from: { all: inFull("hostile") } },
   // This stage can run beside the others: the simulator has its own clock, so load does not change its results.
   simulation: {
     what: "simulated groups with faults",
@@ -108,37 +118,56 @@ export const STAGES: Readonly<Record<string, Stage>> = {
       all: vitest("unit*", "default", [], { ...WITH_COMPILE_CACHE, ...FULL_RUN }),
     },
   },
+  linux: {
+    what: "unit tests that need Linux, a real server or a compiler",
+    limitMinutes: 15,
+    needs: ["debian"],
+    from: { core: vitest("linux", "default"), all: vitest("linux", "default", [], FULL_RUN) },
+  },
+  npm: {
+    what: "a new clone with npm 9 and npm 10",
+    limitMinutes: 15,
+    needs: ["debian"],
+    inBackgroundUntil: "boot",
+    from: { ci: vitest("npm", "verbose") },
+  },
   monitoring: {
     what: "the alert rules, with promtool",
     limitMinutes: 10,
+    needs: ["debian"],
     from: { ci: program(["test/monitoring/main.ts"]) },
   },
   // The next four stages use little CPU, so they run side by side (docs/design/build.md).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
+    needs: ["debian"],
     inBackgroundUntil: "boot",
     from: { ci: vitest("conformance", "verbose"), all: inFull("conformance") },
   },
   page: {
     what: "the page in a real Chromium",
     limitMinutes: 10,
+    needs: ["debian"],
     from: { all: inFull("page") },
   },
   protocol: {
     what: "the protocol of the sentinels, with every supported version",
     limitMinutes: 10,
+    needs: ["debian", "conda"],
     inBackgroundUntil: "boot",
     from: { ci: vitest("protocol", "verbose"), all: inFull("protocol") },
   },
   process: {
     what: "the guard and the server as processes",
     limitMinutes: 10,
+    needs: ["debian"],
     from: { ci: vitest("process", "verbose", ["guard-process"]), all: inFull("process") },
   },
   boot: {
     what: "the boot scripts with real servers",
     limitMinutes: 60,
+    needs: ["debian"],
     from: {
       core: vitest("boot", "verbose", ["test/boot/group.test.ts"]),
       ci: vitest("boot", "verbose"),
@@ -148,25 +177,29 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   archive: {
     what: "the archiver with real servers and real stores",
     limitMinutes: 60,
+    needs: ["debian", "conda"],
     from: { ci: vitest("archive", "verbose"), all: inFull("archive") },
   },
   parts: {
     what: "the cluster's programs and images, downloaded or built once for each machine",
     limitMinutes: 40,
+    needs: FOR_CLUSTER,
     from: { core: buildParts([ONE_IMAGE]), all: buildParts(IMAGES) },
   },
   install: {
     what: "the upgrade from earlier releases, and the npm package",
     limitMinutes: 30,
+    needs: FOR_CLUSTER,
     from: {
       ci: vitest("install", "verbose", ["test/install/upgrade.test.ts"], WITH_ONE_IMAGE),
       all: inFull("install"),
     },
   },
-  life: { what: "three applications live through a year", limitMinutes: 120, from: { all: inFull("life") } },
+  life: { what: "three applications live through a year", limitMinutes: 120, needs: FOR_CLUSTER, from: { all: inFull("life") } },
   cluster: {
     what: "groups on a real Kubernetes cluster",
     limitMinutes: 480,
+    needs: FOR_CLUSTER,
     from: { core: onCluster(CORE_ON_CLUSTER), ci: onCluster(CI_ON_CLUSTER), all: inFull("cluster") },
   },
 };

@@ -68,6 +68,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   "cert-manager": { what: "the overlay with the real cert-manager, and a renewal under load", command: vitest("cert-manager") },
   release: { what: "a whole release, from its build to a running group", command: vitest("release") },
+  fresh: {
+    what: "the README's commands in a minimal Debian 12 and 13; --system and --command choose some",
+    command: ["test/fresh/main.ts"],
+  },
   guides: { what: "every command of the guides", command: ["test/guides/main.ts"] },
   "own-chart": { what: "the Helm chart of redis-ha", command: ["test/chart/main.ts"] },
   monitoring: { what: "the alert rules, with promtool", command: ["test/monitoring/main.ts"], partOfAll: true },

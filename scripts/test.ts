@@ -4,11 +4,15 @@
  */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { installPackages } from "./cluster/build/debian.ts";
+import { describeMissing, missingOf } from "./cluster/prerequisites.ts";
+import { BASIC_PACKAGES } from "./cluster/versions.ts";
 import { describeFailure, describeRounds } from "./failures.ts";
 import { readOptions } from "./options.ts";
 import { type Continued, continueStage } from "./resume/continue.ts";
 import { fingerprintOf } from "./resume/fingerprint.ts";
 import { lineOf } from "./resume/journal.ts";
+import { chooseStages } from "./stage-choice.ts";
 import { type Result, sumOf } from "./stage-result.ts";
 import { checkoutAt, ROOT, type Run, seconds } from "./stage-runners.ts";
 import { runAt, SIZES, type Size, STAGES, type Stage } from "./stages.ts";
@@ -60,6 +64,19 @@ function chosen(): string[] {
   const unknown = wanted.filter((name) => !names.includes(name));
   if (unknown.length > 0) refuse(`--only ${unknown.join(",")}: unknown stage; use ${names.join(", ")}`);
   return names.filter((name) => wanted.includes(name));
+}
+
+/** Ends the run if a prerequisite is missing. Returns the stages that plain `npm test` skips here, and why. */
+async function prepareMachine(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const stages = Object.entries(STAGES).filter(([name, stage]) => names.includes(name) && runAt(size, stage) !== undefined);
+  const needsOfStages = new Map(stages.map(([name, { needs = [] }]) => [name, needs]));
+  const choice = await chooseStages(needsOfStages, size === "core", (needs) =>
+    missingOf(needs, process.env.REDIS_HA_E2E_KUBERNETES),
+  );
+  if (choice.missing.length > 0)
+    refuse(`No test has run, because ${describeMissing(choice.missing)}\nnpm run check needs only Node.`);
+  if (choice.needs.includes("debian")) await installPackages(BASIC_PACKAGES);
+  return new Map([...choice.skipped].map(([name, lacks]) => [name, `skipped: it needs ${lacks.join(", and ")}`]));
 }
 
 type Finished = Result & Partial<Continued> & { readonly tookMs: number; readonly filesLeftOut: number };
@@ -130,13 +147,15 @@ function printStandings(round: Round): void {
 function printStages(rounds: readonly Round[]): void {
   for (const name of Object.keys(STAGES)) {
     const summaries = rounds.flatMap((round) => round.get(name) ?? []).map(summaryOf);
-    for (const line of summaries.length > 0 ? summaries : ["not selected (npm test -- --all)"])
+    for (const line of summaries.length > 0 ? summaries : [skippedStages.get(name) ?? "not selected (npm test -- --all)"])
       console.log(`${name.padEnd(11)} ${line}`);
   }
   console.log(`${"in all".padEnd(11)} ${seconds(performance.now())}`);
 }
 
-const wanted = chosen();
+const skippedStages = await prepareMachine(chosen()).catch((error: unknown) => refuse(String(error)));
+for (const [name, why] of skippedStages) console.log(`== ${name}: ${why}`);
+const wanted = chosen().filter((name) => !skippedStages.has(name));
 const rounds: Round[] = [];
 for (let number = 1; number <= roundsWanted && !stopped; number += 1) {
   if (roundsWanted > 1) console.log(`\n==== round ${number} of ${roundsWanted}`);
@@ -154,5 +173,6 @@ for (const failure of failures) console.log(describeFailure(failure));
 if (roundsWanted > 1) console.log(describeRounds(sums.map((sum) => sum.failures)));
 if (rounds.length < roundsWanted) console.log(`Stopped after ${rounds.length} of ${roundsWanted} rounds.`);
 if (skipped > 0) console.log(`${skipped} skipped (${RESULTS} names them)`);
+if (skippedStages.size > 0) console.log(`This machine skipped the stages ${[...skippedStages.keys()].join(", ")}.`);
 process.exitCode = failures.length > 0 || passed === 0 || rounds.length < roundsWanted ? 1 : 0;
 console.log(`${passed} passed, ${failures.length} failed`);

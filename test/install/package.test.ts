@@ -2,7 +2,6 @@
 import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { env } from "node:process";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { VERSION } from "../../cli/version.ts";
@@ -15,19 +14,12 @@ import { PROJECT, signal } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { CONFIRMED, underFault, verdict } from "../e2e/lib/fault.ts";
 import { makeNamespace } from "../e2e/lib/namespace.ts";
+import { usersEnv } from "../users-env.ts";
 import { emptyCluster } from "./lib/own-cluster.ts";
 
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const root = mkdtempSync(join(tmpdir(), "redis-ha-package-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
-
-/** A user's shell has neither the variables nor the folders that `npm test` adds. */
-const usersEnv = {
-  ...Object.fromEntries(Object.entries(env).filter(([name]) => !/^npm_(package|lifecycle|config_(local_)?prefix)/.test(name))),
-  PATH: env.PATH?.split(":")
-    .filter((folder) => !folder.includes("node_modules"))
-    .join(":"),
-};
 
 /** Installs into an empty folder. Returns the package's folder, and a function that runs its program with npx. */
 async function installPackage(name, source) {

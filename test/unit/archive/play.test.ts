@@ -1,11 +1,11 @@
 /** The parts of a replay that need no server. */
 
-import { mkdtempDisposable, readdir, utimes, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { keepPersistedFields } from "../../../archive/play/field-expiry.ts";
 import { removeOldFiles } from "../../../archive/play/file-source.ts";
 import { canLoad } from "../../../archive/play/rdb.ts";
@@ -72,9 +72,10 @@ test.for([
 });
 
 test("a forgotten file is removed, and one that still arrives stays", async () => {
-  await using folder = await mkdtempDisposable(join(tmpdir(), "redis-ha-files-"));
-  for (const name of ["old", "new"]) await writeFile(join(folder.path, name), "");
-  await utimes(join(folder.path, "old"), 1, 1);
-  expect([await removeOldFiles(folder.path, 2000), await readdir(folder.path)]).toEqual([1, ["new"]]);
-  expect(await removeOldFiles(join(folder.path, "absent"), 2000)).toBe(0);
+  const folder = await mkdtemp(join(tmpdir(), "redis-ha-files-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  for (const name of ["old", "new"]) await writeFile(join(folder, name), "");
+  await utimes(join(folder, "old"), 1, 1);
+  expect([await removeOldFiles(folder, 2000), await readdir(folder)]).toEqual([1, ["new"]]);
+  expect(await removeOldFiles(join(folder, "absent"), 2000)).toBe(0);
 });

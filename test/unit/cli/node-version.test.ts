@@ -1,8 +1,8 @@
 /** Tests that the program and scripts/node refuse an old Node with one line. The old Node is a stand-in that only reports its version. */
-import { copyFile, mkdir, mkdtempDisposable, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../../../cli/exit.ts";
 import { refusalOfNode } from "../../../cli/node-version.ts";
 import manifest from "../../../package.json" with { type: "json" };
@@ -18,14 +18,15 @@ const lineFor = (version: string): string =>
 
 /** Runs scripts/node in a checkout that has no Node of its own, as on macOS. */
 async function scriptWith(version: string): Promise<RunResult> {
-  await using root = await mkdtempDisposable(join(tmpdir(), "redis-ha-node-"));
-  for (const folder of ["scripts", "node_modules", "bin"]) await mkdir(join(root.path, folder));
-  await copyFile(join(PROJECT, "scripts/node"), join(root.path, "scripts/node"));
-  for (const lock of ["package-lock.json", "node_modules/.redis-ha-lock.json"]) await writeFile(join(root.path, lock), "{}");
+  const root = await mkdtemp(join(tmpdir(), "redis-ha-node-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  for (const folder of ["scripts", "node_modules", "bin"]) await mkdir(join(root, folder));
+  await copyFile(join(PROJECT, "scripts/node"), join(root, "scripts/node"));
+  for (const lock of ["package-lock.json", "node_modules/.redis-ha-lock.json"]) await writeFile(join(root, lock), "{}");
   const node = `#!/bin/sh\nif [ "$1" = --version ]; then echo v${version}; else echo ran; fi\n`;
-  await writeFile(join(root.path, "bin/node"), node, { mode: 0o755 });
-  const env = { PATH: `${join(root.path, "bin")}:${process.env.PATH}` };
-  return await run("sh", [join(root.path, "scripts/node"), "main.ts"], { env, allowFailure: true });
+  await writeFile(join(root, "bin/node"), node, { mode: 0o755 });
+  const env = { PATH: `${join(root, "bin")}:${process.env.PATH}` };
+  return await run("sh", [join(root, "scripts/node"), "main.ts"], { env, allowFailure: true });
 }
 
 test.for(TOO_OLD)("Node %s is refused", async (version) => {
