@@ -15,29 +15,30 @@ export function namedCluster(context: string | undefined, namespace: string): Wa
     check: async () =>
       context === undefined
         ? { why: "--context is not given" }
-        : { why: `you named the cluster ${context}`, start: async () => clusterOf(connectK8s({ context }), namespace) },
+        : { why: `you named the cluster ${context}`, start: async () => clusterOf(context, namespace) },
   };
 }
 
-function clusterOf(k8s: K8s, namespace: string): DemoCluster {
+function clusterOf(context: string, namespace: string): DemoCluster {
+  const k8s = connectK8s({ context });
   return {
     k8s,
-    install: async () => ((await isInstalled(k8s)) ? line("already installed; it is not changed") : await installThere(k8s)),
+    install: async () =>
+      (await isInstalled(k8s)) ? line("already installed; it is not changed") : await installThere(k8s, context),
     remove: async () => void (await k8s.kubectl(["delete", "namespace", namespace, "--timeout=100s"])),
     removeText: `${k8s.kubectlText} delete namespace ${namespace}; ${k8s.kubectlText} delete -k manifests/overlays/default`,
   };
 }
 
-async function installThere(k8s: K8s): Promise<void> {
+async function installThere(k8s: K8s, context: string): Promise<void> {
   try {
     await install(k8s);
   } catch (error) {
     const images = ["redis-ha", "redis-ha-boot"].map(projectImageName);
     throw new Error(
       `${messageOf(error)}\n\nThe nodes must be able to get these images:\n  ${images.join("\n  ")}\n` +
-        "Build them (npm run release, then the two commands at the top of docker/Dockerfile, with these tags), and load them:\n" +
-        `  kind load docker-image ${images.join(" ")}      # or: minikube image load …\n` +
-        "or push them to your registry and put its name into a copy of manifests/overlays/default.",
+        "This command builds them and installs redis-ha; kind and minikube need no --registry. Then start the demo again.\n" +
+        `  npm run deploy -- --context ${context} --registry HOST/PATH`,
     );
   }
 }

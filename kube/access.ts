@@ -17,6 +17,8 @@ export interface Credentials {
 export interface Access {
   /** Base address, for example https://10.96.0.1:443; a path prefix is kept. */
   readonly server: string;
+  /** the name of the kubeconfig's context */
+  readonly context?: string;
   /** the namespace of the kubeconfig's context, if it has one */
   readonly namespace?: string;
   /**

@@ -81,6 +81,7 @@ export function kubeconfigAccess(files: readonly string[], contextName?: string,
 
   return {
     server,
+    context: wanted,
     ...(context.namespace === undefined ? {} : { namespace: context.namespace }),
     load: async (refused = false) => {
       const { headers, ...rest } = await credentials(cluster, await loggedIn(refused));

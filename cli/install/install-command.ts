@@ -40,6 +40,7 @@ interface Flags extends TargetFlags {
   timeout: number;
 }
 
+export const INSTALL_TIMEOUT_S = 120;
 /** The field manager of server-side apply. */
 const FIELD_MANAGER = "redis-ha-install";
 /** No registry has the images of this name, which the manifests of the sources use. */
@@ -86,7 +87,7 @@ export function installCommand(): Command {
     .option("--node-agent", "run a privileged agent on each node, so that clients leave a dead node (default: as installed)")
     .option("--no-node-agent", "remove the node agent")
     .option("--dry-run", "print the manifests: redis-ha install --dry-run | kubectl apply -f -")
-    .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, 120)
+    .option("--timeout <seconds>", "how long to wait until redis-ha is ready", wholeNumber, INSTALL_TIMEOUT_S)
     .action((flags: Flags) =>
       runCommand(async () => {
         requireDefaultNamespace(flags);
@@ -164,7 +165,7 @@ async function optionsOf(target: Target, flags: Flags, hasSeparateHandlers: bool
   });
 }
 
-async function install(target: Target, flags: Flags): Promise<void> {
+export async function install(target: Target, flags: Flags): Promise<void> {
   const timeoutS = flags.timeout;
   await untilNotTerminating(target.kube, timeoutS * 1000);
   const separate = await listSeparateHandlers(target.kube, SYSTEM_NAMESPACE);

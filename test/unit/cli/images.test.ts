@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { imageScript, planImages } from "../../../cli/install/images-command.ts";
+import { imageScript, planImages } from "../../../cli/install/image-plan.ts";
 
 const PUSHED = { tool: "docker", registry: "registry.example.org/team" };
 
