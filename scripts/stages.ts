@@ -141,7 +141,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,
-    needs: ["debian"],
+    needs: ["debian", "conda"],
     inBackgroundUntil: "boot",
     from: { ci: vitest("conformance", "verbose"), all: inFull("conformance") },
   },
@@ -154,7 +154,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   protocol: {
     what: "the protocol of the sentinels, with every supported version",
     limitMinutes: 10,
-    needs: ["debian", "conda"],
+    needs: ["debian"],
     inBackgroundUntil: "boot",
     from: { ci: vitest("protocol", "verbose"), all: inFull("protocol") },
   },

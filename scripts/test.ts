@@ -33,6 +33,7 @@ const values = readOptions(
     ci: { type: "boolean", help: "the core, and all that guards data or a promise of compatibility" },
     all: { type: "boolean", help: "every stage in full" },
     only: { type: "string", help: "these stages, separated by commas; in full unless a size is given" },
+    except: { type: "string", help: "all stages but these, separated by commas" },
     resume: { type: "boolean", help: "only the files that have not yet passed with the present code of the product" },
     repeat: { type: "string", help: "run the chosen stages this many times, and list each test that did not always pass" },
   },
@@ -60,10 +61,14 @@ if (values.resume || roundsWanted > 1) {
 
 function chosen(): string[] {
   const names = Object.keys(STAGES);
-  const wanted = values.only?.split(",") ?? names;
-  const unknown = wanted.filter((name) => !names.includes(name));
-  if (unknown.length > 0) refuse(`--only ${unknown.join(",")}: unknown stage; use ${names.join(", ")}`);
-  return names.filter((name) => wanted.includes(name));
+  const namedBy = (flag: "only" | "except"): string[] | undefined => {
+    const given = values[flag]?.split(",");
+    const unknown = given?.filter((name) => !names.includes(name)) ?? [];
+    if (unknown.length > 0) refuse(`--${flag} ${unknown.join(",")}: unknown stage; use ${names.join(", ")}`);
+    return given;
+  };
+  const [wanted, unwanted] = [namedBy("only") ?? names, namedBy("except") ?? []];
+  return names.filter((name) => wanted.includes(name) && !unwanted.includes(name));
 }
 
 /** Ends the run if a prerequisite is missing. Returns the stages that plain `npm test` skips here, and why. */

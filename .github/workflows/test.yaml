@@ -18,13 +18,25 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    # The test cluster needs root, Debian's packages and a file system that is no overlay. Go compiles Kubernetes.
+    # GitHub's own runners end a job after 360 minutes. If a full run needs more, name your own runner in this variable.
+    runs-on: ${{ (inputs.all || github.event_name == 'schedule') && vars.FULL_RUN_RUNNER || 'ubuntu-24.04' }}
+    # More than the limits of either part in scripts/stages.ts.
+    timeout-minutes: 540
+    strategy:
+      fail-fast: false
+      matrix:
+        command: >-
+          ${{ fromJSON((inputs.all || github.event_name == 'schedule')
+          && '["npm test -- --all --except cluster", "npm test -- --all --only parts,cluster"]' || '[".ci/run"]') }}
+    # As in `npm run suite -- fresh`: Debian 12 with its own Node and npm, micromamba, and root. A full run also needs Go.
     container:
       image: docker.io/library/golang:1.26-bookworm
       options: --privileged --cgroupns=host --init
-      volumes: [/var/lib/redis-ha-cluster]
+      volumes:
+        # The nodes need a file system that is no overlay.
+        - /var/lib/redis-ha-cluster
+        # The runner's conda installs micromamba.
+        - /usr/share/miniconda:/usr/share/miniconda
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -32,9 +44,19 @@ jobs:
           # The upgrade test builds earlier releases.
           fetch-depth: 0
       - run: |
-          git config --global --add safe.directory "$PWD"
-          apt-get update && apt-get install --yes --no-install-recommends npm
-      - if: ${{ !inputs.all && github.event_name != 'schedule' }}
-        run: .ci/run
-      - if: ${{ inputs.all || github.event_name == 'schedule' }}
-        run: npm test -- --all
+          git config --global --add safe.directory '*'
+          apt-get update
+          apt-get install --yes --no-install-recommends nodejs npm
+          /usr/share/miniconda/bin/conda create --yes --prefix /opt/micromamba --override-channels --channel conda-forge micromamba=2.9.0
+          ln -s /opt/micromamba/bin/micromamba /usr/local/bin/
+      - run: ${{ matrix.command }}
+  # The demo with the official images of Redis and Node, as an ordinary user. The runner has Docker, kind, kubectl and Node.
+  kind:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: npm run demo -- --way kind --down
+      - run: kind create cluster --wait 120s && npm run deploy

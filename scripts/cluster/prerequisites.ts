@@ -6,12 +6,14 @@ import { condaObstacle } from "./build/conda.ts";
 import { canInstallPackages, hasApt, missingPackages } from "./build/debian.ts";
 import { cgroupsObstacle } from "./cgroups.ts";
 import { MINIO } from "./object-store.ts";
-import { STATE } from "./paths.ts";
+import { CACHE, STATE } from "./paths.ts";
 import { run } from "./process.ts";
 import { BASIC_PACKAGES, GO } from "./versions.ts";
 
 /** The type of an overlay file system in statfs(2). */
 const OVERLAY = 0x794c7630;
+const isOnOverlay = (path: string): boolean =>
+  existsSync(path) ? statfsSync(path).type === OVERLAY : isOnOverlay(dirname(path));
 const isLinux = (): boolean => process.platform === "linux";
 const isRoot = (): boolean => process.getuid?.() === 0;
 
@@ -28,11 +30,12 @@ const CHECKS = {
     if (!isLinux() || !isRoot()) return [];
     const hasNamespaces = (await run("unshare", ["--net", "--mount", "true"], { allowFailure: true })).code === 0;
     const cgroups = cgroupsObstacle();
-    const isOnOverlay = statfsSync(existsSync(STATE) ? STATE : dirname(STATE)).type === OVERLAY;
     return [
       ...(hasNamespaces ? [] : ["the right to make namespaces (a container needs --privileged)"]),
       ...(cgroups === undefined ? [] : [`the host's cgroups (a container needs --privileged --cgroupns=host): ${cgroups}`]),
-      ...(isOnOverlay ? [`a file system that is no overlay (a container needs --volume ${STATE})`] : []),
+      ...[STATE, CACHE]
+        .filter(isOnOverlay)
+        .map((path) => `a file system that is no overlay (a container needs --volume ${path})`),
     ];
   },
   kubernetes: async (version: string): Promise<string[]> =>
