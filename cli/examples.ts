@@ -54,7 +54,10 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["See what would be lost if this pod became master of a halted group", "redis-ha promote cache cache-1 --dry-run"],
     ["Make a standby or an import writable", "redis-ha promote cache"],
   ],
-  images: [["Print the commands that build and push the images", "redis-ha images --registry registry.example.org/team"]],
+  images: [
+    ["Print the commands that build and push the images", "redis-ha images --registry registry.example.org/team"],
+    ["Build the images, load them into kind or minikube, and install", "redis-ha images --run"],
+  ],
   install: [
     ["Install or upgrade, with the node agent", "redis-ha install --node-agent"],
     ["Write the manifests to a file instead", "redis-ha install --dry-run > redis-ha.yaml"],

@@ -9,7 +9,6 @@ export const COPIES: readonly string[] = [
   "manifests/overlays/default/kustomization.yaml",
   "docs/gitops.md",
   "docs/images.md",
-  "docs/quickstart.md",
 ].map((file) => join(import.meta.dirname, "..", file));
 
 const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[a-z]+\.?\d*)?`;

@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { execPath, versions } from "node:process";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { planImages } from "../../../cli/install/image-plan.ts";
 import manifest from "../../../package.json" with { type: "json" };
 import { baseImages } from "../../../scripts/cluster/images/project.ts";
 import { defaultImages } from "../../../scripts/manifests.ts";
@@ -42,11 +43,11 @@ test("the lock file has a checksum for each npm package, and no install script r
   expect(read("scripts/node")).toContain("npm ci --ignore-scripts");
 });
 
-test("the manifests name images that no registry can have, and the quickstart builds them", () => {
+test("the manifests name images that no registry can have, and npm run deploy builds them for a local cluster", () => {
   // RFC 2606 reserves the domain .invalid, so no third party can run a registry there.
   for (const image of Object.values(defaultImages())) {
     expect(image).toMatch(/^[\w-]+\.invalid\//);
-    expect(read("docs/quickstart.md")).toContain(`-t ${image} .`);
+    expect(Object.values(planImages(".", { tool: "docker" }, "x64").images)).toContain(image);
   }
 });
 
