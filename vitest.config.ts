@@ -43,6 +43,8 @@ const NEED_LINUX = [
   "cli/like-kubectl",
   "demo/download",
   "pool/grant",
+  // It compares the pins with the project's own Node, which only Linux gets.
+  "release/pins",
 ].map((name) => `test/unit/${name}.test.ts`);
 
 /** How many clusters run the cluster tests side by side (docs/design/build.md). */

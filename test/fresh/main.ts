@@ -44,7 +44,7 @@ async function runCommand(system: System, root: string, command: CommandName): P
   const cluster = `fresh-${process.pid}`;
   const script = `CLUSTER=${cluster}
     rm -rf ${command}
-    git -c advice.detachedHead=false clone --quiet ${BUNDLE} ${command}
+    git -c init.defaultBranch=main -c advice.detachedHead=false clone --quiet ${BUNDLE} ${command}
     cd ${command}
     echo "== ${system}, Node $(node --version), npm $(npm --version), as ${user}: ${line}"
     ${line} 2>&1 | tee ../${command}.log
