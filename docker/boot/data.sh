@@ -186,6 +186,8 @@ find_newest_data() {
   nothing:*) if wants_aof && is_empty_aof_newer; then newest=aof; else newest=rdb; fi ;;
   *) if is_snapshot_newer; then newest=rdb; else newest=aof; fi ;;
   esac
+  find_origins
+  prefer_copied_files
   [ "$newest $content" != "rdb keys" ] || known_to_have_keys=yes
 }
 

@@ -10,6 +10,8 @@
 . "$HA_BIN/checksums.sh"
 # shellcheck source=data.sh
 . "$HA_BIN/data.sh"
+# shellcheck source=origin.sh
+. "$HA_BIN/origin.sh"
 # shellcheck source=progress.sh
 . "$HA_BIN/progress.sh"
 # shellcheck source=aof-base.sh
@@ -123,6 +125,8 @@ backlog_line >>"$draft"
 refuse_settings
 data_files
 lock_data_folder
+# Before this start changes the folder.
+if has_claims; then folder_changed=$(inode_changed "$dir"); fi
 restore_deferred_files
 check_data_folder
 check_separate_users
@@ -135,7 +139,8 @@ handle_damaged_files
 : >"$folder/unsettled"
 choose_data
 choose_copy_handling
-report=$(boot_report)
+note_origin
+report=$(boot_report)${data_origin:+ origin=$data_origin}
 explain_overrides
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")

@@ -107,6 +107,7 @@ settle() {
     settled=yes
     rm -f "$HA_HOME/redis/unsettled"
     forget_damage
+    forget_origin
     said=
     log "$1"
     stop_placeholder

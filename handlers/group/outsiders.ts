@@ -59,7 +59,7 @@ export class Outsiders {
       const found: OutsiderPods =
         matters && redis.length > 0 ? await source.outsiders(this.#stopped.signal) : { pods: [], selector: undefined };
       const outsiders = await this.#links.readOutsiders(found.pods, found.listedAt);
-      const claims = record !== undefined && claimsMatter(members, before) ? await this.#claims(pods) : undefined;
+      const claims = claimsMatter(members, before) ? await this.#claims(pods) : undefined;
       return {
         claims,
         leaving,

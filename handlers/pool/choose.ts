@@ -36,9 +36,14 @@ const reachable: Criterion = (claim, { state, awaited }) => (isReachable(state, 
 /** The wait for a new node in a lost zone covers the wait for the disk. */
 const detached: Criterion = (claim, { attached, awaited }) => (attached.includes(claim) && !awaited.includes(claim) ? 1 : 0);
 
-/** A replaced original may have the user's restored data. Only a server on it shows that, and a recovery waits for it. */
-const replacedInOutage: Criterion = (claim, { state }) =>
-  !hasMaster(state) && state.pool.record.replaced && claim === state.pool.original ? 0 : 1;
+/**
+ * The original may have the user's restored data, if it was replaced or all pods are new. Only a server on it shows that,
+ * and a recovery waits for it.
+ */
+const perhapsRestored: Criterion = (claim, { state }) => {
+  const mayBeRestored = state.pool.record.replaced || !state.poolPods.some(({ hasRole }) => hasRole);
+  return !hasMaster(state) && mayBeRestored && claim === state.pool.original ? 0 : 1;
+};
 
 /** Beside a running master, any claim will do: its pod copies the data. */
 const currentDataInOutage: Criterion = (claim, { state, current }) => (hasMaster(state) || current.includes(claim) ? 0 : 1);
@@ -61,7 +66,7 @@ const CRITERIA: readonly Criterion[] = [
   newestData,
   reachable,
   detached,
-  replacedInOutage,
+  perhapsRestored,
   currentDataInOutage,
   alreadyScheduled,
   leastCrowded,

@@ -25,6 +25,8 @@ export interface BootReport {
    * then its master had none either. Older boot scripts omit this field.
    */
   readonly isAofUsed?: true;
+  /** absent: the pod has no PVC or no data, or its boot script is older */
+  readonly origin?: FileOrigin;
   /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
   readonly configuration: string | undefined;
   /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
@@ -49,6 +51,21 @@ export interface BootReport {
   readonly outsideVolume?: string;
 }
 
+const ORIGINS = ["saved", "copied", "received", "unknown"] as const;
+
+/** How the loaded files came onto the volume, as the first start since it had a master has found them (docker/boot/origin.sh). */
+export interface FileOrigin {
+  /**
+   * - "saved": a server has written them in this place.
+   * - "copied": their content is older than the files.
+   * - "received": the RDB file is older than its content. It is that of a full sync, or somebody has overwritten it.
+   */
+  readonly kind: (typeof ORIGINS)[number];
+  readonly placedAt: number;
+  /** the age of the data at that start */
+  readonly writtenAt: number;
+}
+
 /**
  * The source of the password of the Redis user `default` (docker/boot/acl.sh).
  * - "requirepass": redis-ha sets the password.
@@ -59,8 +76,8 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
- * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]`,
- * with times in ms. Missing fields get defaults.
+ * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]
+ * [origin=KIND:PLACED:WRITTEN]`, with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -96,6 +113,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("maxmemory") && { maxmemory: redisBytes(field.get("maxmemory") ?? "") }),
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
+    ...originOf(field.get("origin")),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
     ...(field.has("outside-volume") && { outsideVolume: (field.get("outside-volume") ?? "").slice(0, MAX_FOLDER_LENGTH) }),
@@ -103,6 +121,13 @@ export function parseBootReport(text: string): BootReport | undefined {
 }
 
 const MAX_FOLDER_LENGTH = 128;
+
+function originOf(text = ""): Pick<BootReport, "origin"> {
+  const kind = ORIGINS.find((word) => text.startsWith(`${word}:`));
+  if (kind === undefined) return {};
+  const [placedAt, writtenAt] = numbers(text.slice(kind.length + 1));
+  return { origin: { kind, placedAt, writtenAt } };
+}
 
 function defaultUser(text: string | undefined): DefaultUser {
   return text === "aclfile" || text === "config" ? text : "requirepass";

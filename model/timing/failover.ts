@@ -68,6 +68,13 @@ export const RECOVERY = {
    * requests to that Redis time out. It also applies if the group may need the pod's data files, as in an emptyDir.
    */
   pendingMs: 5000,
+  /**
+   * How long a group that was stopped waits for one more pod to start, although its last master is back. That pod's volume
+   * may have restored data, and a cloud needs some time to attach it.
+   */
+  podStartMs: 60_000,
+  /** A volume that was written this much later than all others of a stopped group may have restored data. */
+  sameStopMs: 5000,
   /** Files whose last writes are this close ended in the same outage. The clocks of their nodes can differ. */
   sameOutageMs: 60_000,
 } as const;

@@ -129,7 +129,7 @@ describe("names", () => {
     await utimes(join(folder, "appendonlydir/appendonly.aof.1.base.rdb"), 1700000001, 1700000001);
     const settings = `dir ${folder}\nappendonly yes\nreplica-serve-stale-data no`;
     const text = await shell(
-      `. ${boot}/config.sh; . ${boot}/data.sh; . ${boot}/damaged.sh; . ${boot}/checksums.sh; major=7 HA_CLI=x; user_settings='${settings}'; data_files; choose_data; boot_report`,
+      `. ${boot}/config.sh; . ${boot}/data.sh; . ${boot}/origin.sh; . ${boot}/damaged.sh; . ${boot}/checksums.sh; major=7 HA_CLI=x; user_settings='${settings}'; data_files; choose_data; boot_report`,
       { REDIS_HA_POD_UID: "abc-1" },
     );
     const report = parseBootReport(text);
@@ -148,7 +148,7 @@ describe("names", () => {
 
   test("the boot report lists no files if the data folder does not exist", async () => {
     const text = await shell(
-      `. ${boot}/config.sh; . ${boot}/data.sh; . ${boot}/damaged.sh; . ${boot}/checksums.sh; major=7; user_settings='dir ${folder}/none'; data_files; choose_data; boot_report`,
+      `. ${boot}/config.sh; . ${boot}/data.sh; . ${boot}/origin.sh; . ${boot}/damaged.sh; . ${boot}/checksums.sh; major=7; user_settings='dir ${folder}/none'; data_files; choose_data; boot_report`,
       {
         REDIS_HA_POD_UID: "abc-2",
       },

@@ -21,10 +21,16 @@ an empty snapshot with a higher offset wins:
 
 an empty snapshot of the last history wins over an older one of a former history:
   rounds:
-    - redis: { a: replica none 5000 keys=0 rdb=-20s, b: replica none 4000 keys=3 replid=former rdb=-60s }
+    - redis: { a: replica none 5000 keys=0 rdb=-20s, b: replica none 4000 keys=3 replid=former rdb=-60s saved=-60s }
       pods: *volumes
       sentinels: *idle
       service: *recorded
+      plan: *empty
+    - when: an older boot script does not say who has written that file
+      redis: { b: replica none 4000 keys=3 replid=former rdb=-60s }
+      plan: [mark service halted HaltedSourcesDiffer]
+    - when: the Service names that history
+      service: { history: [y epoch 6 replid=former] }
       plan: *empty
 
 an empty snapshot that is not ahead loses:
@@ -121,27 +127,19 @@ an emptied server whose pod was deleted by force wins:
       service: { selects: b, record: b epoch 7 replid=history-1 }
       plan: ["promote a for recovery after none: votes 0 epoch 8 others b told b"]
 
-an empty snapshot loses against the dump of another Redis:
-  about: Sentinel's hello messages raise the offset of a group to which no client has written
-  rounds:
-    - redis: { a: replica none 9840 keys=0 rdb=-20s, b: replica none 1 keys=1000 replid=history-5 rdb=-60s }
-      pods: { a: volume=data-1, b: volume=data-0 }
-      sentinels: *idle
-      service: *recorded
-      plan: *keys
-
-an empty volume loses without a master record:
-  about: the volume with keys may be a retained one
+an emptied volume wins without a master record:
+  about: the Service was deleted too
   rounds:
     - redis:
         a: replica none 1 keys=0 replid=history-4 aof=-20s aof-used
-        b: replica none 1 keys=3 replid=history-5 aof=-60s aof-used
+        b: replica none 1 keys=3 replid=history-5 aof=-60s aof-used saved=-60s
       pods: *volumes
+      claims: { data-0: -900s, data-1: -900s }
       sentinels: *idle
       service: {}
-      plan: [claim b]
-    - service: { record: b epoch 0 claimed since=0 }
-      plan: ["promote b for bootstrap after none: votes 0 epoch 0 others a told a b"]
+      plan: [claim a]
+    - service: { record: a epoch 0 claimed since=0 }
+      plan: ["promote a for bootstrap after none: votes 0 epoch 0 others b told a b"]
 
 an emptied plain Redis is not passed over for the keys of an earlier group:
   rounds:

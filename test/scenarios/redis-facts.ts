@@ -112,12 +112,20 @@ export function redisOf(
           minReplicas: words.number("own-min", 0),
           ...(words.has("outside-volume") && { outsideVolume: "/data" }),
           ...(words.has("aof-used") && { isAofUsed: true }),
+          ...originOf(words),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
         },
     linkDownMs: down ?? (noMaster ? Number.MAX_SAFE_INTEGER : 0),
   };
   return found;
+}
+
+/** `copied=-5s`, `received=-5s` or `saved=-5s`: how and when the files came onto the volume. */
+function originOf(words: Words) {
+  const kind = (["copied", "received", "saved"] as const).find((word) => words.text(word) !== undefined);
+  const writtenAt = START + (words.time("rdb") ?? words.time("aof") ?? 0);
+  return kind && { origin: { kind, placedAt: START + (words.time(kind) ?? 0), writtenAt } };
 }
 
 /** `changes=3`: the number of changes since the last save. */

@@ -10,6 +10,7 @@ import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { listed } from "../../../model/text/short.ts";
 import { toChoose } from "../failover/promote-on-request.ts";
+import type { Dispute } from "../recovery/put-back.ts";
 import type { Restored } from "../recovery/replaced-claims.ts";
 import { hasKeys, readingOf, type StartCandidate } from "./start-sources.ts";
 import type { InArchive, StartOutcome, StartRow } from "./start-table.ts";
@@ -22,6 +23,11 @@ const ofArchive = (facts: GroupFacts): Choice => [sourceName(facts.settings, "ar
 const ofHistory = (facts: GroupFacts, { name, at }: HistoryEnd): Choice => [
   `${name === facts.masterService?.uid ? "this group's" : "the"} history ${name} (until ${timeText(at)})`,
   toRequest(facts, `${RESTORE_WORD.history}${name}`),
+];
+
+const onClaim = (facts: GroupFacts, what: string, { member: { pod }, redis }: RedisMember): Choice => [
+  `${what} ${pod.volume ?? pod.name} (${plural(redis.keys, "key")})`,
+  toChoose(facts, pod.name),
 ];
 
 function ofFrom(facts: GroupFacts): Choice[] {
@@ -55,23 +61,31 @@ export function question(facts: GroupFacts, candidate: StartCandidate, archive: 
 /** The message of a halt between a replaced claim and the data that the group had. */
 export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: InArchive, { name }: StartRow): string {
   const { server, unread, ownServer, ownClaims } = restored;
-  const onClaim = (what: string, { member: { pod }, redis }: RedisMember): Choice => [
-    `${what} ${pod.volume ?? pod.name} (${plural(redis.keys, "key")})`,
-    toChoose(facts, pod.name),
-  ];
   const withoutPod = (what: string, claims: readonly string[]): Choice[] =>
     claims.length === 0
       ? []
       : [[`${what} ${listed(claims)}`, "let a pod start on it, and scale the workload up if there is none"]];
   const choices: Choice[] = [
-    ...(server === undefined ? withoutPod("the replaced PVC", unread) : [onClaim("the replaced PVC", server)]),
+    ...(server === undefined ? withoutPod("the replaced PVC", unread) : [onClaim(facts, "the replaced PVC", server)]),
     ...(ownServer === undefined
       ? withoutPod("the group's own data on", ownClaims)
-      : [onClaim("the group's own data on", ownServer)]),
+      : [onClaim(facts, "the group's own data on", ownServer)]),
     ...(archive === "none" ? [] : [ofArchive(facts)]),
   ];
+  return volumeQuestion(facts, name, choices);
+}
+
+/** The message of a halt between data that was put back and other data. */
+export function putBackQuestion(facts: GroupFacts, { putBack, rivals }: Dispute, archive: InArchive): string {
+  return volumeQuestion(facts, `the PVC ${putBack.member.pod.volume} may have restored data, and another source differs`, [
+    ...[putBack, ...rivals].map((server) => onClaim(facts, "the data on", server)),
+    ...(archive === "none" ? [] : [ofArchive(facts)]),
+  ]);
+}
+
+function volumeQuestion(facts: GroupFacts, situation: string, choices: readonly Choice[]): string {
   return [
-    name,
+    situation,
     "Your choice overwrites the data on all other PVCs",
     ADVICE.seePodsFirst(facts.group).text,
     ...choices.map(([what, command]) => `To start with ${what}: ${command}`),

@@ -10,12 +10,14 @@ import { REASON } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
 import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
+import { disputeOf } from "../recovery/put-back.ts";
 import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../recovery/replaced-claims.ts";
+import { awaitUnreadVolumes, keepAsking } from "../recovery/unread-volumes.ts";
 import { play, playedBy, replayRefusalOf } from "./player.ts";
 import { giveUpRestore, needsMaster } from "./request.ts";
 import { hasKeys, inArchive, isChecked, type Reading, readingOf, type StartCandidate } from "./start-sources.ts";
-import { startRowOf } from "./start-table.ts";
-import { passedOver, question, restoreQuestion, whyUnread } from "./start-words.ts";
+import { type InArchive, startRowOf } from "./start-table.ts";
+import { passedOver, putBackQuestion, question, restoreQuestion, whyUnread } from "./start-words.ts";
 import { mark, order, sourceName, timed, toRequest } from "./steps.ts";
 
 /** @param withPods the step to take if the table chooses the candidate */
@@ -31,7 +33,7 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
   if (requested !== undefined) return requested;
   // An adoption starts with the data of a plain pod, whatever the claims have.
   const isOfGroup = candidate.member !== undefined;
-  const claimsAwaited = isOfGroup ? awaitReplacedClaims(context) : undefined;
+  const claimsAwaited = isOfGroup ? (awaitReplacedClaims(context) ?? awaitUnreadVolumes(context)) : undefined;
   if (claimsAwaited !== undefined) return claimsAwaited;
   const restored = isOfGroup ? restoredOf(facts) : undefined;
   const readings = { archive: readingOf(facts, "archive"), from: readingOf(facts, "from") };
@@ -54,6 +56,8 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
         REASON.HaltedArchiveRefused,
         `${candidate.pod} has the data of a restore that did not end. Restore again. ${toPreview(facts)}. To give up the rest of the restore, choose a master: ${toChoose(facts)}`,
       );
+    const asking = askAboutVolumes(facts, candidate, archive);
+    if (asking !== undefined) return asking;
     const notices = passedOver(facts, candidate, archive, outcome);
     if (outcome === "pods") return saying(notices, withPods);
     const { id, player, replay } = readings[outcome];
@@ -61,6 +65,13 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
     const begin = mark({ id, step: "playing", phase: "unmonitor", source: outcome, ...playedBy(player), since: facts.wallTime });
     return { actions: [begin], notices, state: "waiting", stop: true };
   });
+}
+
+/** It also applies to a terminating pod, because that has only loaded its files. */
+function askAboutVolumes(facts: GroupFacts, { member, redis }: StartCandidate, archive: InArchive): Step | undefined {
+  if (member === undefined) return undefined;
+  const dispute = disputeOf(facts, { member, redis }, archive === "ahead");
+  return dispute ? halted(facts, REASON.HaltedSourcesDiffer, putBackQuestion(facts, dispute, archive)) : keepAsking(facts);
 }
 
 export const saying = (notices: readonly Notice[], step: Step): Step => ({

@@ -18,6 +18,7 @@ import { start } from "../archive/start.ts";
 import { startCandidateOf } from "../archive/start-sources.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
 import { awaitedClaim, newestClaim, withoutOldClaims } from "./newest-claim.ts";
+import { bestPutBack } from "./put-back.ts";
 import {
   hasUnloadedFiles,
   isLateWithData,
@@ -74,8 +75,9 @@ export const bootstrap: Policy = (context): Step => {
       "pods have data on volumes, and the master Service does not name the last master. redis-ha waits for pods that are not created yet";
     return waiting(REASON.WaitingForPods, message, up.flatMap(readyWhileWaiting));
   }
-  const choice = rankForRecovery(masters, undefined)[0] ?? newest ?? chooseFirst(context, up, waitedMs);
-  if (choice === undefined) return waiting(REASON.WaitingForPods, whyNot(redisMembers(facts)));
+  const freshest = rankForRecovery(masters, undefined)[0] ?? newest ?? chooseFirst(context, up, waitedMs);
+  if (freshest === undefined) return waiting(REASON.WaitingForPods, whyNot(redisMembers(facts)));
+  const choice = bestPutBack(facts) ?? freshest;
   return start(context, startCandidateOf(facts, choice), {
     actions: [{ kind: "claim", pod: choice.member.pod }],
     state: "waiting",

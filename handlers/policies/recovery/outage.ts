@@ -6,6 +6,7 @@ import { listed } from "../../../model/text/short.ts";
 import type { Context } from "../policy.ts";
 import { passedOverForRepair, repairableData } from "./damaged-files.ts";
 import { withoutOldClaims } from "./newest-claim.ts";
+import { bestPutBack } from "./put-back.ts";
 import {
   fileTime,
   hasLastMastersFiles,
@@ -50,7 +51,8 @@ export interface RankedOutage extends TotalOutage, Servers {
 export function rankOutage(outage: TotalOutage): RankedOutage | undefined {
   const { facts, memory, up, record } = outage;
   const current = unlessReplaced(facts, record);
-  const [best] = rankForRecovery(withoutOldClaims(facts, [...up, ...orphansWithMoreData(facts, up, current)]), current);
+  const [freshest] = rankForRecovery(withoutOldClaims(facts, [...up, ...orphansWithMoreData(facts, up, current)]), current);
+  const best = bestPutBack(facts) ?? freshest;
   if (best === undefined) return undefined;
   const damaged = passedOverForRepair(facts);
   const missing = redisMembers(facts).filter(

@@ -47,6 +47,9 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
 const hasReplaced = ({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean =>
   b.replid !== "" && a.replid2 === b.replid && a.offset > b.offset;
 
+/** Whether the offsets show that the data of `b` is an earlier state of that of `a`. */
+export const continues = (a: RedisMember, b: RedisMember): boolean => isAheadOf(a, b) || hasReplaced(a, b);
+
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
  * (docs/design/recovery.md).
@@ -81,7 +84,8 @@ export const hasOnlyFiles = (server: RedisMember): boolean =>
 
 /**
  * Whether some of the servers have keys, and `one` proves that clients have deleted all of them since. An empty master
- * erases every other copy, so it needs a proof against each of these servers.
+ * erases every other copy, so it needs a proof against each of these servers. File times are one only between
+ * volumes that nobody has touched, which put-back.ts checks.
  */
 export function provesKeysDeleted(one: RedisMember, servers: readonly RedisMember[], record: MasterRecord | undefined): boolean {
   const withKeys = servers.filter(({ redis }) => redis.keys > 0);
@@ -89,12 +93,11 @@ export function provesKeysDeleted(one: RedisMember, servers: readonly RedisMembe
 }
 
 function wasEmptiedAfter(emptied: RedisMember, other: RedisMember, record: MasterRecord | undefined): boolean {
-  if (isAheadOf(emptied, other) || hasReplaced(emptied, other)) return true;
+  if (continues(emptied, other)) return true;
   if (hasReplid(other.redis, emptied.redis.replid) || !hasOnlyFiles(other)) return false;
-  // Nothing says that these keys have ever been the group's. A person may have put them there.
-  if (record === undefined || (other.redis.report?.appendonly === false && other.redis.offset <= NO_OFFSET)) return false;
   // A restarted server saves its snapshot again when it ends. So the time of a snapshot from an earlier history proves nothing.
-  if (!ofHistory(emptied, record)) return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
+  if (record === undefined || !ofHistory(emptied, record))
+    return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
   return Math.max(fileTime(emptied), Date.parse(record.since)) > fileTime(other);
 }
 
@@ -110,8 +113,7 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
   const hasLastData = (one: RedisMember): boolean => record !== undefined && hasLastMastersFiles(one, record);
   const lastMaster = record && servers.find((one) => hasLastData(one) && comparable(one, record));
   const hasLastMasterId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === lastMaster?.redis.replid;
-  const serversBehind = (one: RedisMember): readonly RedisMember[] =>
-    servers.filter((other) => isAheadOf(one, other) || hasReplaced(one, other));
+  const serversBehind = (one: RedisMember): readonly RedisMember[] => servers.filter((other) => continues(one, other));
   const grade = (one: RedisMember): readonly number[] => [
     // Prefer a server that has data. An empty dataset is data too, if it is known to be the later one.
     one.redis.keys > 0 || provesKeysDeleted(one, servers, record) ? 1 : 0,
@@ -203,6 +205,7 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
   const time = fileTime(chosen);
   const age = time === 0 ? "" : `, its files were last written at ${new Date(time).toISOString()}`;
   const keys = plural(chosen.redis.keys, "key");
+  if (chosen.redis.report?.origin?.kind === "copied") return `its files were copied onto its volume, ${keys}${age}`;
   if (record !== undefined && chosen.member.pod.uid === record.uid) return `it was the last master (same pod), ${keys}${age}`;
   if (record !== undefined && isLastMaster(chosen, record))
     return `its volume ${record.volume ?? ""} was the last master's, ${keys}${age}`;

@@ -185,3 +185,12 @@ test("a replaced original gets a pod after an outage, and counts as replaced unt
   await cluster.round();
   expect(cluster.pool().record.replaced).toBeUndefined();
 });
+
+test("a spare original gets a pod after a stop, because a backup may have been copied onto it", async () => {
+  const cluster = await group();
+  cluster.pods.clear();
+  const record = cluster.claims.get(ONE)?.metadata.annotations ?? {};
+  record[POOL.record] = JSON.stringify({ ...JSON.parse(record[POOL.record]), current: [ONE, TWO] });
+  expect(await cluster.settle(2)).toEqual(["cache", ONE]);
+  expect(cluster.pool().record.replaced).toBeUndefined();
+});

@@ -1,0 +1,122 @@
+# test/boot/restores.test.ts has the table of restores, with facts from real servers. These are the waits and the rarer cases.
+the question stays open while the pod with the backup restarts:
+  rounds:
+    - redis: { a: &own replica none 5000 keys=7 rdb=-60s, b: &backup replica none 4000 keys=1000 rdb=-300s copied=-20s }
+      pods: &new { a: volume=data-0 created=3600s, b: volume=data-1 created=3600s }
+      claims: &claims { data-0: -900s, data-1: -900s }
+      sentinels: &idle { a: idle, b: idle }
+      service: &stopped { selects: x, record: x epoch 7 volume=data-0 since=-600s, joined: { data-0: -600s, data-1: -600s } }
+      plan: &asks [mark service halted HaltedSourcesDiffer]
+      because: [data-1 (1000 keys), promote=b, data-0 (7 keys), promote=a]
+    - { at: 300s, pods: { b: volume=data-1 terminating }, service: { halted: "HaltedSourcesDiffer: choose" }, plan: *asks }
+    - { at: 305s, pods: { b: null }, redis: { b: null }, sentinels: { b: null }, plan: *asks, because: [data-1 cannot be read] }
+    - when: the user deletes that PVC
+      claims: { data-0: -900s }
+      plan: ["promote a for recovery after none: votes 0 epoch 8 others none told a"]
+
+a copy from before the volume's last pod is the group's own data:
+  rounds:
+    - redis: { a: *own, b: replica none 4000 keys=1000 rdb=-800s copied=-700s }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: &recovers ["promote a for recovery after none: votes 0 epoch 8 others b told a b"]
+
+the file of a full sync is no backup:
+  rounds:
+    - redis: { a: *own, b: replica none 4000 keys=1000 rdb=-300s received=-300s }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *recovers
+    - when: it looks copied after a power cut, because the clocks differ
+      redis: { b: *backup }
+      service: { record: a epoch 7 since=-600s }
+      plan: *recovers
+    - when: it was overwritten with the newer dump of another server
+      redis: { b: replica none 4000 keys=1000 replid=foreign rdb=-30s received=-20s }
+      plan: *asks
+
+a stopped group waits a minute for a pod that starts:
+  rounds:
+    - { redis: { a: *own, b: refused }, pods: *new, claims: *claims, sentinels: *idle, service: *stopped, plan: [] }
+    - { at: 59s, plan: [], because: [waits for a server on the PVC data-1] }
+    - { at: 60s, plan: &alone ["promote a for recovery after none: votes 0 epoch 8 others none told a b"] }
+
+a stopped group does not wait for a pod that crashes:
+  rounds:
+    - redis: { a: *own, b: refused }
+      pods: { a: volume=data-0 created=3600s, b: volume=data-1 created=3600s restarts=1 }
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *alone
+
+the last master waits for a load only if those files were copied:
+  rounds:
+    - redis: { a: replica none 1 keys=7 replid=new aof=-60s, b: replica none 1 keys=0 replid=b loading aof=-300s copied=-20s }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: []
+    - { at: 600s, plan: [] }
+    - { redis: { b: replica none 1 keys=0 replid=b loading aof=-300s saved=-300s }, plan: *recovers }
+
+an empty group asks if an older boot script has loaded a dump of another server:
+  about: Sentinel's hello messages raise the offset of a group to which no client has written
+  rounds:
+    - redis: { a: replica none 1 keys=1000 replid=foreign rdb=-300s, b: replica none 9840 keys=0 rdb=-60s }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *asks
+      because: [promote=a, promote=b]
+
+file times alone do not let an empty volume win without a master record:
+  rounds:
+    - redis: { a: replica none 1 keys=1000 replid=a aof=-300s aof-used, b: replica none 1 keys=0 replid=b aof=-60s aof-used }
+      pods: { a: volume=data-0, b: volume=data-1 }
+      sentinels: *idle
+      service: {}
+      plan: *asks
+
+two different backups make the group ask:
+  rounds:
+    - redis: { a: replica none 1 keys=50 replid=foreign rdb=-200s copied=-30s, b: *backup }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *asks
+      because: [promote=a, promote=b]
+
+the archive does not overwrite a backup:
+  rounds:
+    - settings: { archive: { kind: s3, bucket: backups, path: cache } }
+      redis: { a: *backup, b: *backup }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      archivers: *idle
+      service: *stopped
+      plan: [order a play archive]
+    - { archivers: { a: plays=ready offset=6000 }, plan: *asks, because: [promote=a, restore=latest] }
+
+a temporary server has written an append-only file after the stop:
+  rounds:
+    - redis: { a: replica none 1 keys=7 replid=a aof=-60s, b: replica none 1 keys=1000 replid=b aof=-20s saved=-20s }
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *asks
+    - when: it was a full sync of an idle master
+      redis: { b: replica none 1 keys=7 replid=b aof=-20s saved=-20s }
+      plan: *recovers
+    - when: a replica that was behind has ended late
+      redis: { b: replica none 1 keys=1000 replid=b aof=-70s rdb=-20s saved=-20s }
+      plan: *recovers
