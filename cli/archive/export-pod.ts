@@ -15,7 +15,12 @@ import { warn } from "./output.ts";
 const SERVER = "server";
 /** The user of the official images. The server needs a number, because those images start as root. */
 const SERVER_USER = 999;
-const START_SERVER = 'exec "$(command -v valkey-server || command -v redis-server)" "$@"';
+/** The entrypoint is what loads an image's modules. It knows the server only by its bare name (see docker/boot/image.sh). */
+const START_SERVER = [
+  "server=redis-server",
+  "if command -v valkey-server >/dev/null; then server=valkey-server; fi",
+  'exec $(command -v bundle-docker-entrypoint.sh || command -v docker-entrypoint.sh) $server "$@"',
+].join("; ");
 const KEPT_ENV: readonly string[] = [
   ENV.cluster,
   ENV.podName,
