@@ -115,7 +115,7 @@ check_replies() {
   hash="SHA256 is the output of: kubectl -n ${HA_GROUP%%.*} get secret ${REDIS_HA_CLUSTER:-${HA_GROUP#*.}}-redis-ha -o jsonpath='{.data.password}' | base64 -d | sha256sum (if the annotation redis-ha.io/auth names another Secret and key, use those)"
   case ${REDIS_HA_PASSWORD:+password}:$anonymous in
   password:*OK*)
-    die "refused: $where leaves the user 'default' without a password, so this server would be open to any client. Add or change this line: $advice -- $hash"
+    die "refused: $where leaves the user 'default' without a password, so this server would be open to any client. If the clients send no password, set the annotation redis-ha.io/auth to none. The other way locks out such clients. Add or change this line: $advice -- $hash"
     ;;
   :*OK*) ;;
   :*)
@@ -125,7 +125,7 @@ check_replies() {
   case $login in
   *OK*) ;;
   *)
-    die "refused: $where has a user 'default' that is off or does not accept the group's password, by which Sentinel, the replicas and redis-ha log in. Change the line to: $advice -- $hash"
+    die "refused: $where has a user 'default' that is off or does not accept the group's password, by which Sentinel, the replicas and redis-ha log in. To keep the clients' password, put it into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY. The other way locks out its clients. Change the line to: $advice -- $hash"
     ;;
   esac
   lacking=$(printf '%s\n' "$answer" | sed -nE "s/.*no permissions to run the '([^']*)' command.*/+\1/p; s/.*no permissions to access the '([^']*)' channel.*/\&\1/p" | sort -u | tr '\n' ' ')

@@ -34,17 +34,26 @@ export async function containerPassword(server: ServerInPod, read: ReadKey): Pro
   if (source === undefined) throw new UnknownPassword("the value of --requirepass cannot be traced");
   // The other options come last: an ACL rule may list several passwords, and must not replace the one that a group has.
   const places = source.isCertain ? source.places : [...source.places, ...placesOfOtherOptions(server)];
+  for await (const found of passwordsIn(places, server, read)) return found;
+  if (source.isCertain) throw new UnknownPassword("no Secret or ConfigMap of the pod has the key with the server's password");
+  return { password: "", where: IN_SPEC };
+}
+
+/** Yields each password of these places, and of the files that they name. */
+export async function* passwordsIn(
+  places: readonly PasswordPlace[],
+  server: ServerInPod,
+  read: ReadKey,
+): AsyncGenerator<ContainerPassword> {
   const open = places.map((place) => ({ place, where: IN_SPEC }));
   for (let count = 0, next = open.shift(); next !== undefined; next = open.shift()) {
     if (++count > MAX_PLACES) throw new UnknownPassword(`the server has more than ${MAX_PLACES} sources of settings`);
     const { text, format } = next.place;
     const [content, where] = typeof text === "string" ? [text, next.where] : [await read(text), placeName(text)];
     if (content === undefined) continue;
-    if (format === "value") return { password: content, where };
-    open.unshift(...placesIn(content, format, server).map((place) => ({ place, where })));
+    if (format === "value") yield { password: content, where };
+    else open.unshift(...placesIn(content, format, server).map((place) => ({ place, where })));
   }
-  if (source.isCertain) throw new UnknownPassword("no Secret or ConfigMap of the pod has the key with the server's password");
-  return { password: "", where: IN_SPEC };
 }
 
 const placeName = ({ kind, name, key }: KeyReference): string => `${kind} ${name}, key ${key}`;

@@ -2,8 +2,15 @@
  * A manifest can be read in several ways: a variable may look like the password while a configuration file sets another
  * one, or none. This file lists the readings, and chooses the one that the running server accepts (docs/design/passwords.md).
  */
-import { passwordSource, passwordVariables, type ServerInPod } from "../../webhook/pod/password-source.ts";
-import { type ContainerPassword, containerPassword, type ReadKey, UnknownPassword } from "./container-password.ts";
+import {
+  configFileOf,
+  filePlaces,
+  passwordSource,
+  passwordVariables,
+  placesOfOtherOptions,
+  type ServerInPod,
+} from "../../webhook/pod/password-source.ts";
+import { type ContainerPassword, containerPassword, passwordsIn, type ReadKey, UnknownPassword } from "./container-password.ts";
 
 /** Whether a client with this password ("": with none) works on the running server. */
 export type TryPassword = (password: string) => Promise<boolean>;
@@ -25,6 +32,16 @@ async function* readingsOf(server: ServerInPod, read: ReadKey): AsyncGenerator<C
   for (const { name, text } of passwordVariables(server)) {
     const password = typeof text === "string" ? text : await read(text).catch(unlessUnknown);
     if (password !== undefined) yield { password, where: `the variable ${name}` };
+  }
+  // In the server, the rule of the user `default` in an ACL file wins over `requirepass`.
+  const config = configFileOf(server);
+  const inConfig = config === undefined ? [] : filePlaces(server, config, "config");
+  try {
+    // `where` identifies a reading, and the pod template can have both passwords.
+    for await (const { password, where } of passwordsIn([...placesOfOtherOptions(server), ...inConfig], server, read))
+      yield { password, where: `the configuration in ${where}` };
+  } catch (error) {
+    unlessUnknown(error);
   }
 }
 

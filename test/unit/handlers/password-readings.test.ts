@@ -8,6 +8,7 @@ const KEYS: Readonly<Record<string, string>> = {
   "login/empty": "",
   "login/word": "of-secret",
   "files/locked.conf": "requirepass of-file\n",
+  "files/acl.conf": "aclfile /conf/locked.acl\nrequirepass other\n",
   "files/open.conf": "maxmemory 1gb\n",
   "files/locked.acl": "user app on >of-app +get\nuser default on >of-file ~* &* +@all\n",
   "files/open.acl": "user default on nopass ~* &* +@all\nuser app on >of-app +get\n",
@@ -28,6 +29,9 @@ function choose(fields: JsonObject, running: string | undefined, earlier?: Readi
 test.for<[string, JsonObject, string]>([
   ["an empty Secret", { args: ["--requirepass", "$(WORD)"], env: [variable("WORD", "empty")] }, ""],
   ["a file that overrides the variable", { args: ["/conf/locked.conf"], ...LOOKS_LIKE }, "of-file"],
+  ["an ACL file that overrides the option", { args: ["--requirepass", "given", "--aclfile", "/conf/locked.acl"] }, "of-file"],
+  ["an ACL file that the configuration names", { args: ["/conf/acl.conf", "--requirepass", "given"] }, "of-file"],
+  ["a rule that overrides the option", { args: ["--requirepass", "given", "--user", "default", "on", ">of-rule"] }, "of-rule"],
   ["a file that ignores the variable", { args: ["/conf/open.conf"], ...LOOKS_LIKE }, ""],
   ["a start script that ignores the variable", { command: ["/start"], ...LOOKS_LIKE }, ""],
   ["an entrypoint that overrides the file", { args: ["/conf/locked.conf"], ...LOOKS_LIKE }, "of-secret"],
