@@ -2,6 +2,7 @@
  * Allows the group's own traffic where the user's NetworkPolicies isolate its pods (docs/design/objects.md). The first policy
  * that selects a pod denies everything else, so these policies select only pods that are isolated already. Pure.
  */
+
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { NetworkPolicy } from "../../kube/types.ts";
 import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
@@ -10,6 +11,7 @@ import { ANNOTATION, GUARD_PORT, LABEL, networkPolicyName, SENTINEL_PORT } from 
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { listed } from "../../model/text/short.ts";
+import { TUNNEL_PORTS } from "../../model/workloads/mesh.ts";
 import type { OwnedChange } from "./change.ts";
 import { toDns } from "./dns-egress.ts";
 import { isOurs, PACE, SELECTS_NO_POD } from "./network-policy.ts";
@@ -96,7 +98,7 @@ function openings(
     matchLabels: Object.fromEntries(shared),
     matchExpressions: [{ key: LABEL.instance, operator: "DoesNotExist" }],
   };
-  const redis = [...pods, ...outsiders.map(({ address }) => address)].map(({ port }) => port);
+  const redis = [...pods, ...outsiders.map(({ address }) => address)].map(({ port }) => port).concat(TUNNEL_PORTS);
   const links = [
     { peers: [{ podSelector: own }], ports: tcp(...redis, SENTINEL_PORT, GUARD_PORT) },
     ...(shared.length === 0 ? [] : [{ peers: [{ podSelector: plain }], ports: tcp(...redis) }]),

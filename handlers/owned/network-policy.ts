@@ -1,8 +1,9 @@
 /**
  * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
  * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods, and the
- * archiver's only to redis-ha. The policy does not change access to other TCP and UDP ports.
+ * archiver's only to redis-ha. A mesh's tunnel counts as a port of Redis. The policy does not change access to other TCP and UDP ports.
  */
+
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
 import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
@@ -20,6 +21,7 @@ import {
 import { REASON } from "../../model/reasons.ts";
 import { hasArchiver } from "../../model/settings/archive-settings.ts";
 import { type GroupSettings, limitsClients } from "../../model/settings/settings.ts";
+import { TUNNEL_PORTS } from "../../model/workloads/mesh.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import { same } from "./same.ts";
 
@@ -122,7 +124,7 @@ export function networkPolicySpec(settings: GroupSettings, handlers: readonly ob
     networkPolicy === "labelled"
       ? { matchLabels: { [LABEL.client]: cluster } }
       : { matchExpressions: [{ key: LABEL.cluster, operator: "DoesNotExist" }] };
-  const groupPorts = [...new Set([port, SENTINEL_PORT])];
+  const groupPorts = [...new Set([port, SENTINEL_PORT, ...TUNNEL_PORTS])];
   const toRedis = {
     from: [{ podSelector: own }, ...handlers, { podSelector: clients }],
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),

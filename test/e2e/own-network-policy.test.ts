@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
-import type { Service } from "../../kube/types.ts";
+import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
@@ -58,4 +58,40 @@ test("under an enforced policy that admits one client, a Redis is adopted, chang
 
   await kubectl("delete", "networkpolicy", "only-client");
   await waitUntil("no policy of redis-ha to isolate the plain pod", STEP_MS, () => stranger.command(CACHE, "PING"));
+});
+
+test("only the clients of a restricted group reach the tunnel ports of Istio ambient and Linkerd", { timeout: 600_000 }, async ({
+  k8s,
+  space: { namespace, client, apply },
+  onTestFinished,
+}) => {
+  onTestFinished(await enforcePolicies(k8s), STEP_MS);
+  const [tunnels, otherPort] = [[15008, 4143], 9121];
+  const image = { image: "docker.io/library/redis:7", imagePullPolicy: "IfNotPresent" };
+  // Servers stand in for the proxies, because a closed port would look like a blocked one.
+  const standIns = [...tunnels, otherPort].map((port) => ({
+    name: `port-${port}`,
+    ...image,
+    args: ["--port", String(port), "--protected-mode", "no"],
+  }));
+  const labels = { app: "cache" };
+  const annotations = { [ANNOTATION.cluster]: "cache", [ANNOTATION.container]: "redis", [ANNOTATION.networkPolicy]: "namespace" };
+  const template = { metadata: { labels, annotations }, spec: { containers: [{ name: "redis", ...image }, ...standIns] } };
+  const spec = { selector: { matchLabels: labels }, template };
+  await apply({ yaml: JSON.stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "cache" }, spec }) });
+  const elsewhere = `${namespace}-other`;
+  await k8s.kubectl(["create", "namespace", elsewhere]);
+  onTestFinished(async () => void (await k8s.kubectl(["delete", "namespace", elsewhere, "--wait=false"])));
+  const stranger = await ClientPod.start(k8s, elsewhere, "stranger");
+  await untilRoles(k8s, namespace, "master");
+  const { items } = await k8s.kube.list<Pod>(PATH.pods(namespace), { query: { labelSelector: "app=cache" } });
+  const host = items[0]?.status?.podIP ?? "";
+
+  await waitUntil("the policy to hold", STEP_MS, async () => {
+    expect(await stranger.command({ host, port: otherPort }, "PING")).toBe("PONG");
+    for (const port of tunnels) {
+      expect(await client.command({ host, port }, "PING")).toBe("PONG");
+      await expect(stranger.command({ host, port }, "PING")).rejects.toMatchObject(BLOCKED);
+    }
+  });
 });
