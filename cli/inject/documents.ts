@@ -1,6 +1,6 @@
 /** Parses YAML files of Kubernetes objects, and finds the pod or the pod template in each document. */
 import { readFileSync } from "node:fs";
-import { type Document, parseAllDocuments, visit } from "yaml";
+import { type Document, isMap, parseAllDocuments, visit } from "yaml";
 import { nearestName } from "../../model/text/nearest.ts";
 import { listed } from "../../model/text/short.ts";
 import { asObject, at, type JsonObject } from "../../webhook/json.ts";
@@ -53,17 +53,50 @@ function decoded(bytes: Buffer): string {
   const mark = bytes.subarray(0, 2).toString("hex");
   const text = new TextDecoder(mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8").decode(bytes);
   // In YAML a lone CR ends a line, but the parser does not know that.
-  return text.replace(/\r(?!\n)/g, "\n");
+  const lines = text.replace(/\r(?!\n)/g, "\n");
+  // kubectl also takes one JSON object after the other, as jq prints them.
+  return lines.startsWith("{") ? lines.replace(/(\}\s*\n)\{/g, "$1--- {") : lines;
 }
 
-/** @throws Problem with the line if the text is not valid YAML */
-export function documentsOf({ name, text }: Source): Document.Parsed[] {
-  return [...parseAllDocuments(text)].map((document) => {
+/**
+ * @param merge whether to resolve the key `<<`. A command that edits a document needs each value at its own path
+ * @throws Problem with the line if the text is not valid YAML
+ */
+export function documentsOf(source: Source, merge = false): Document.Parsed[] {
+  return [...parseAllDocuments(source.text, { uniqueKeys: false, merge })].map((document) => {
     const [error] = document.errors;
-    if (error !== undefined || hasFalseSpaceInKey(document)) requirePlainSpaces({ name, text });
-    if (error !== undefined) throw new Problem(`${name} is not valid YAML: ${error.message}`);
+    if (error !== undefined || hasKey(document, (key) => FALSE_SPACE.test(String(key)))) requirePlainSpaces(source);
+    // YAML reads {{ .Values.image }} as a mapping whose key is a mapping.
+    if (error !== undefined || hasKey(document, isMap)) requireOnlyYaml(source);
+    if (error !== undefined) throw new Problem(`${source.name} is not valid YAML: ${error.message}`);
+    keepLastOfRepeatedKeys(document);
     return document as Document.Parsed;
   });
+}
+
+/** kubectl takes the last value of a key, and charts often repeat a label. */
+function keepLastOfRepeatedKeys(document: Document): void {
+  visit(document, {
+    Map: (_, map) => {
+      const last = new Map(map.items.map((pair) => [String(pair.key), pair]));
+      map.items = map.items.filter((pair) => String(pair.key).includes("<<") || last.get(String(pair.key)) === pair);
+    },
+  });
+}
+
+const NOT_YAML: readonly (readonly [line: RegExp, problem: string])[] = [
+  [/^```/, "this is a fence of Markdown. Remove it"],
+  [
+    /^[ -]*(?:[\w./-]+: +)?\{\{-? *(?:\.Values|\.Release|\.Chart|include|template|toYaml|if)\b/,
+    "this is a template. Render it first, for example with helm template",
+  ],
+];
+
+function requireOnlyYaml({ name, text }: Source): void {
+  for (const [pattern, problem] of NOT_YAML) {
+    const index = text.split("\n").findIndex((line) => pattern.test(line));
+    if (index >= 0) throw new Problem(`${name}, line ${index + 1}: ${problem}`);
+  }
 }
 
 /** Looks like a space or like nothing, but is a letter to YAML. Text that was copied from a web page often has one. */
@@ -71,11 +104,11 @@ const FALSE_SPACE = /(?! )[\p{Zs}\u200b\u2060]/u;
 /** A false space in a line's indentation, or after its dash or its key. */
 const FALSE_SPACE_IN_SYNTAX = new RegExp(`^[ -]*(?:[\\w./-]+:? *)?(${FALSE_SPACE.source})`, "u");
 
-function hasFalseSpaceInKey(document: Document): boolean {
+function hasKey(document: Document, fits: (key: unknown) => boolean): boolean {
   let isFound = false;
   visit(document, {
     Pair: (_, { key }) => {
-      isFound ||= FALSE_SPACE.test(String(key));
+      isFound ||= fits(key);
     },
   });
   return isFound;
@@ -92,7 +125,7 @@ function requirePlainSpaces({ name, text }: Source): void {
   }
 }
 
-export const itemsOf = (source: Source): Item[] => documentsOf(source).flatMap((document) => itemsIn(document, source));
+export const itemsOf = (source: Source): Item[] => documentsOf(source, true).flatMap((document) => itemsIn(document, source));
 
 /**
  * The objects of one document: none if it is empty, and several if it is a List, as `kubectl get -o yaml` prints it.

@@ -3,7 +3,8 @@
  * would change. For a running pod, it shows what the webhook has changed.
  */
 
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { Command } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -30,7 +31,7 @@ export function explainCommand(): Command {
   const command = withTarget(
     new Command("explain").argument(
       "<what...>",
-      "YAML files (- is standard input), pods, groups, or objects of groups such as deploy/NAME",
+      "YAML files or their folders (- is standard input), pods, groups, or objects of groups such as deploy/NAME",
     ),
   )
     .description("say whether the Redis of a file would become a group and what would change, or what a running pod has got")
@@ -41,7 +42,7 @@ export function explainCommand(): Command {
   return command.action((what: string[], flags: Flags) =>
     runCommand(async () => {
       if (what.some((one) => one.trim() === "")) throw new Problem("an argument is empty: name a file or a pod");
-      const sources = what.map((one) => (isFile(one) ? readSource(one) : one));
+      const sources = what.flatMap(filesOf).map((one) => (isFile(one) ? readSource(one) : one));
       const files = sources.filter((source) => typeof source !== "string");
       const inFiles = files.flatMap(itemsOf).map(({ object }) => object);
       const explanations: Explanation[] = [];
@@ -54,9 +55,7 @@ export function explainCommand(): Command {
       for (const why of whyLacking(files.filter((file) => !hasContext(file)))) process.stderr.write(`! ${harmless(why)}\n`);
       const style = { diff: flags.diff === true, settings: flags.settings === true, verbose: flags.verbose === true };
       print(explanations.flatMap((one, index) => [...(index === 0 ? [] : [""]), ...renderExplanation(one, style, colorsFor())]));
-      return explanations.some(({ errors, refusal, isAssumed }) => errors.length > 0 || (refusal !== undefined && !isAssumed))
-        ? EXIT.refused
-        : EXIT.ok;
+      return explanations.some(({ errors, refusal }) => errors.length > 0 || refusal !== undefined) ? EXIT.refused : EXIT.ok;
     }),
   );
 }
@@ -65,8 +64,17 @@ export function explainCommand(): Command {
 const hasContext = (file: Source): boolean =>
   itemsOf(file).some(({ object }) => ["Service", "Secret", "ConfigMap"].includes(String(object.kind)));
 
-const isFile = (what: string): boolean =>
-  what === "-" || existsSync(what) || /\.(ya?ml|json)$/i.test(what) || !NAME_IN_CLUSTER.test(what);
+const MANIFEST = /\.(ya?ml|json)$/i;
+
+/** Like kubectl, takes a folder for the manifests in it. */
+function filesOf(what: string): string[] {
+  if (!existsSync(what) || !statSync(what).isDirectory()) return [what];
+  const names = readdirSync(what).filter((name) => MANIFEST.test(name));
+  if (names.length === 0) throw new Problem(`the folder ${what} has no .yaml, .yml or .json file`);
+  return names.sort().map((name) => join(what, name));
+}
+
+const isFile = (what: string): boolean => what === "-" || existsSync(what) || MANIFEST.test(what) || !NAME_IN_CLUSTER.test(what);
 
 /** NAME, NAMESPACE/GROUP or KIND/NAME. Other texts with a slash are paths. */
 const NAME_IN_CLUSTER = /^([^/]*|\w[\w.-]*\/[a-z0-9][a-z0-9.-]*)$/;

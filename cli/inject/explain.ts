@@ -2,7 +2,7 @@
 
 import fastJsonPatch from "fast-json-patch";
 import { stringify } from "yaml";
-import { ANNOTATION, LABEL, MARK } from "../../model/names.ts";
+import { ANNOTATION, LABEL, MARK, MAX_NAME_LENGTH } from "../../model/names.ts";
 import { TABLE } from "../../model/settings/annotation-table.ts";
 import { mistypedPrefixes } from "../../model/settings/unknown-keys.ts";
 import { refusalMessage } from "../../webhook/admit.ts";
@@ -31,7 +31,7 @@ export interface Explanation {
   readonly errors: readonly string[];
   /** the webhook's refusal, as kubectl prints it */
   readonly refusal?: string | undefined;
-  /** it explains a command that the user may run, so a refusal is not one of the file */
+  /** it explains a command that the user may run */
   readonly isAssumed?: boolean;
   /** for a workload of a file that is accepted: how it would be stored, and where */
   readonly admitted?: JsonObject;
@@ -52,7 +52,7 @@ export function explainObject(object: JsonObject, what: string, shape: Shape, de
     mistypedPrefixes(stringMap(at(object, ...path, "metadata", "annotations"))),
   );
   const warnings = [...new Set([...typos, ...explanation.warnings])];
-  if (adoption === undefined) return { ...explanation, warnings };
+  if (adoption === undefined || explanation.errors.length > 0) return { ...explanation, warnings };
   const heading = `${what} has no annotation of redis-ha. Assuming that it already runs in a cluster, this is what would happen after: ${adoption.advice.text}`;
   return { ...explanation, heading, warnings, isAssumed: true };
 }
@@ -71,7 +71,7 @@ function explainAdmission(
   const skipped = pod.skipped !== undefined;
   const whySkipped = pod.skipped === "runs-to-its-end" ? NO_MEMBER : "not changed (it has no annotation of redis-ha)";
   const name = asString(at(object, "metadata", "name") ?? at(object, "metadata", "generateName"));
-  const errors = [...(name ? [] : ["metadata.name is missing, which Kubernetes refuses"]), ...numberMistakes(object, shape)];
+  const errors = [...nameMistakes(name, object), ...numberMistakes(object, shape)];
   const { warnings, errors: refused } = own ?? pod;
   const unchanged = {
     heading: `${what}: it would be refused`,
@@ -92,6 +92,15 @@ function explainAdmission(
     warnings,
     after: patched(template, pod.operations),
   };
+}
+
+function nameMistakes(name: string | undefined, object: JsonObject): string[] {
+  if (!name) return ["metadata.name is missing, which Kubernetes refuses"];
+  const whole = at(object, "metadata", "name") === undefined ? `${name}x` : name;
+  const isValid = whole.length <= MAX_NAME_LENGTH && whole.split(".").every((part) => /^[a-z\d]([a-z\d-]*[a-z\d])?$/.test(part));
+  return isValid
+    ? []
+    : ['Kubernetes refuses this metadata.name: use lower-case letters and digits, with "-" or "." between them'];
 }
 
 /** Explains what the webhook has changed in a running pod, by comparing the pod with a copy without injected parts. */
@@ -171,13 +180,13 @@ export function renderExplanation(explanation: Explanation, style: ExplainStyle,
     ...errors.map((error) => `  ${colors.red("error:")} ${error}`),
     ...foreseen("waits").map((text) => `  ${colors.red("waits:")} ${text}`),
     ...foreseen("changes").map((text) => `  result: ${text}`),
-    ...warnings.map((warning) => `  ${colors.yellow("warning:")} ${warning}`),
+    ...[...foreseen("warns"), ...warnings].map((warning) => `  ${colors.yellow("warning:")} ${warning}`),
     ...(refusal?.split("\n") ?? []),
     ...foreseen("unchecked").map((text) => colors.dim(`  not checked: ${text}`)),
     ...(style.settings && settings !== undefined
       ? ["", ...settings.map((line) => (line.includes("(default)") ? colors.dim(line) : line))]
       : []),
-    ...(style.verbose ? partLines(operations, colors) : partNames(operations, colors)),
+    ...(style.verbose ? partLines(operations, colors) : []),
     ...(style.diff ? diff(before, after, colors) : []),
   ];
 }
@@ -195,13 +204,6 @@ const partLines = (operations: readonly Operation[], colors: Colors): string[] =
     `  ${colors.bold(part)}  ${colors.dim(WHY[part])}`,
     ...[...new Set(own.flatMap(described))].map((line) => `    ${line}`),
   ]);
-
-function partNames(operations: readonly Operation[], colors: Colors): string[] {
-  const parts = byPart(operations).map(([part]) => part);
-  return parts.length === 0
-    ? []
-    : [colors.dim(`  redis-ha changes these parts of each pod (--verbose explains them): ${parts.join(", ")}`)];
-}
 
 function diff(before: JsonObject, after: JsonObject, colors: Colors): string[] {
   const text = (object: JsonObject): string => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false });

@@ -3,8 +3,9 @@ export interface Foreseen {
   /**
    * - "changes": what the user gets.
    * - "waits": the group does not come about until the user acts. The text says how.
+   * - "warns": the group comes about, with a fault that is best avoided now.
    * - "unchecked": only the cluster or the running server can tell.
    */
-  readonly kind: "changes" | "waits" | "unchecked";
+  readonly kind: "changes" | "waits" | "warns" | "unchecked";
   readonly text: string;
 }

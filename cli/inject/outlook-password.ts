@@ -8,7 +8,10 @@ import type { KeyReference, ServerInPod } from "../../webhook/pod/password-sourc
 import type { Foreseen } from "./foreseen.ts";
 import { keyOf, objectOf } from "./keys-in-files.ts";
 
-const NONE: Foreseen = { kind: "changes", text: "the group has no password" };
+const NONE: Foreseen = {
+  kind: "warns",
+  text: `the group has no password, and adding one later needs a stop of the group. To add one now, also set ${ANNOTATION.auth}=secret:NAME/KEY, which locks out the clients that do not send it`,
+};
 const passwordIn = (where: string): Foreseen => ({ kind: "changes", text: `clients log in with the password in ${where}` });
 const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
   kind: "unchecked",

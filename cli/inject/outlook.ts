@@ -1,7 +1,13 @@
 /** What `explain` can foresee about a group from the other objects of the files, and what it cannot. */
+
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { cpuLimitText, LEAST_CPU_LIMIT } from "../../model/servers/cpu-limit.ts";
+import { thousandths } from "../../model/settings/quantity.ts";
+import { withHelp } from "../../model/status/causes.ts";
 import { asObject, asString, at, type JsonObject, named } from "../../webhook/json.ts";
+import type { ServerInPod } from "../../webhook/pod/password-source.ts";
 import type { Explanation } from "./explain.ts";
 import type { Foreseen } from "./foreseen.ts";
 import { configurationOutlook } from "./outlook-configuration.ts";
@@ -36,5 +42,19 @@ export async function outlookOf(
           text: "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations",
         },
       ];
-  return [...(await passwordOutlook(server, pod.settings, objects)), ...configurationOutlook(server, pod, objects), ...ofCluster];
+  return [
+    ...(await passwordOutlook(server, pod.settings, objects)),
+    ...configurationOutlook(server, pod, objects),
+    ...cpuOutlook(server),
+    ...ofCluster,
+  ];
+}
+
+function cpuOutlook({ pod, container }: ServerInPod): Foreseen[] {
+  const quantity = at(container, "resources", "limits", "cpu") ?? at(pod, "spec", "resources", "limits", "cpu");
+  const limit = thousandths(String(quantity));
+  if (!(limit > 0 && limit < LEAST_CPU_LIMIT)) return [];
+  // A change of the template alone would restart the plain Redis.
+  const help = `in the change that adds the annotations, or after it, ${ADVICE.removeCpuLimit().text}`;
+  return [{ kind: "warns", text: withHelp(`Redis ${cpuLimitText(limit)}`, help) }];
 }

@@ -23,8 +23,11 @@ export function codeThatNeedsMaster({ pod, container: server }: ServerInPod): st
   const places = containers.flatMap((container) => {
     const name = asString(field(container, "name")) ?? "";
     const hook = textOf(at(container, "lifecycle", "postStart", "exec", "command"));
-    const writers = Object.entries({ "postStart hook": hook, ...otherCodeOf(container) }).filter(([, text]) => writes(text));
-    const hidesCommands = name === field(server, "name") && !writes(hook) && RUNS_FILE.test(hook);
+    const isServer = name === field(server, "name");
+    const writers = Object.entries({ "postStart hook": hook, ...otherCodeOf(container, isServer) }).filter(([, text]) =>
+      writes(text),
+    );
+    const hidesCommands = isServer && !writes(hook) && RUNS_FILE.test(hook);
     return [
       ...writers.map(([place]) => `the ${place} of container ${name} writes to the pod's own server`),
       ...(hidesCommands
@@ -35,10 +38,14 @@ export function codeThatNeedsMaster({ pod, container: server }: ServerInPod): st
   return places.slice(0, MAX_PLACES);
 }
 
-const otherCodeOf = (container: JsonObject): Record<string, string> => ({
+/** The server's own startup and liveness probes run only if it does not answer (docker/boot/alive), so they write nothing. */
+const otherCodeOf = (container: JsonObject, isServer: boolean): Record<string, string> => ({
   command: `${textOf(field(container, "command"))} ${textOf(field(container, "args"))}`,
   ...Object.fromEntries(
-    ["startupProbe", "livenessProbe", "readinessProbe"].map((probe) => [probe, textOf(at(container, probe, "exec", "command"))]),
+    [...(isServer ? [] : ["startupProbe", "livenessProbe"]), "readinessProbe"].map((probe) => [
+      probe,
+      textOf(at(container, probe, "exec", "command")),
+    ]),
   ),
 });
 

@@ -1,5 +1,5 @@
 /** `explain`, `inject` and `uninject` say so if their input has nothing to work on, and read what kubectl reads. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
@@ -38,6 +38,8 @@ describe.each(["explain", "inject", "uninject"] as const)("%s", (command) => {
     ["a no-break space after a key", GROUP.replace("replicas: ", "replicas:\u00a0"), "a no-break space (U+00A0)"],
     ["a no-break space as indentation", GROUP.replace("  replicas:", "\u00a0\u00a0replicas:"), "a no-break space (U+00A0)"],
     ["a zero-width space in a key", GROUP.replace("replicas:", "replicas\u200b:"), "an unusual space (U+200B)"],
+    ["a fence of Markdown", `\`\`\`yaml\n${GROUP}\`\`\``, "line 1: this is a fence of Markdown"],
+    ["a template", GROUP.replace(/image: .*/, "image: {{ .Values.image }}"), "this is a template"],
     ["a mistyped key", GROUP.replace("kind: Deployment", "Kind: Deployment"), "has containers, but no kind"],
     ["a mistake beside a good workload", `${GROUP}---\n${GROUP.replace("kind: Deployment", "kind: Deploy")}`, 'no kind "Deploy"'],
   ])("%s is an error", async (_, text, message) => {
@@ -132,7 +134,8 @@ test.each<[says: string, text: string, code: number]>([
     manifest(JOBS, {}, { hostNetwork: true }),
     EXIT.refused,
   ],
-  ["\n- spec.hostNetwork", manifest({}, {}, { hostNetwork: true }), EXIT.ok],
+  ["\n- spec.hostNetwork", manifest({}, {}, { hostNetwork: true }), EXIT.refused],
+  ["refuses this metadata.name", manifest({}).replace("  name: jobs\n", "  name: My_Jobs\n"), EXIT.refused],
   ["at its memory limit of 1024 MiB", manifest(JOBS, limited("3gb")), EXIT.ok],
   ["512Mi: the server will not start", manifest(JOBS, limited("512Mi")), EXIT.ok],
   ["did you mean redis-ha.io/cluster?", manifest({ "redis-ha/cluster": "jobs" }), EXIT.ok],
@@ -172,6 +175,9 @@ describe("explain reads the other objects of the files", () => {
 
   test.each<[says: string, verdict: string, documents: string[]]>([
     ["the group has no password", WORKS, [BY_OPTION, login("")]],
+    ["adding one later needs a stop", WORKS, [manifest({})]],
+    ["CPU limit of 48m", WORKS, [manifest({}, { resources: { limits: { cpu: "48m" } } })]],
+    ["CPU limit of 500m", WORKS, [manifest({}, { resources: { limits: { cpu: 0.5 } } })]],
     ["the password in Secret login, key word", WORKS, [BY_OPTION, login("hunter2")]],
     ["not checked: the password, because Secret login is not in the files", WORKS, [BY_OPTION]],
     ["the password in ConfigMap conf, key redis.conf", WORKS, [BY_FILE, login("other"), conf("requirepass hunter2")]],
@@ -190,4 +196,24 @@ describe("explain reads the other objects of the files", () => {
       expect(out).not.toContain("hunter2");
     }
   });
+});
+
+test.each([
+  ["a repeated key, whose last value wins", manifest({}).replace("kind:", "kind: Job\nkind:")],
+  ["a merge key", manifest({}).replace(/^kind: .*/m, "<<: { $& }")],
+  ["one JSON object after the other", [SERVICE, manifest({})].map((one) => JSON.stringify(parse(one), null, 2)).join("\n")],
+])("like kubectl, explain takes %s", async (_, text) => {
+  expect(await run("explain", [text])).toMatchObject({ code: EXIT.ok, out: expect.stringContaining("it becomes a group") });
+});
+
+test("like kubectl, explain takes a folder", async () => {
+  const own = join(folder, "manifests");
+  mkdirSync(own);
+  expect((await run("explain", [], own)).err).toContain("has no .yaml");
+  writeFileSync(join(own, "redis.yml"), manifest({}));
+  expect((await run("explain", [], own)).out).toContain("it becomes a group");
+});
+
+test("explain does not warn of a CPU limit of a whole core", async () => {
+  expect((await run("explain", [manifest({}, { resources: { limits: { cpu: 1 } } })])).out).not.toContain("CPU limit");
 });

@@ -1,4 +1,5 @@
 /** Tests the warnings about a container that expects a master at its start, or that saves outside its volume. */
+import { codeThatNeedsMaster } from "../../../webhook/pod/start-code.ts";
 import { expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { WARNING_LENGTH } from "../../../webhook/config.ts";
@@ -27,7 +28,7 @@ test.for<[string, JsonObject]>([
   ["postStart hook", hook("/scripts/seed.sh")],
   ["postStart hook", { lifecycle: { postStart: { exec: { command: ["redis-cli", "FT.CREATE", "index"] } } } }],
   ["command", shell("redis-server & sleep 2; redis-cli -n 1 flushdb; wait")],
-  ["livenessProbe", { livenessProbe: { exec: { command: ["redis-cli", "--raw", "incr", "ping"] } } }],
+  ["readinessProbe", { readinessProbe: { exec: { command: ["redis-cli", "--raw", "incr", "ping"] } } }],
 ])("kubectl warns of the %s in %j, and says what to do", ([place, server]) => {
   const [warning = "", ...more] = warningsAbout(server, /starts as a replica/);
   expect([warning, more]).toEqual([expect.stringContaining(`the ${place} of container redis`), []]);
@@ -40,11 +41,20 @@ test.for<JsonObject>([
   hook("redis-cli -h cache set ready 1"),
   hook("touch /data/started"),
   { readinessProbe: { exec: shell('test "$(redis-cli -a $(cat /word) ping)" = PONG || redis-cli info | grep role') } },
-  { livenessProbe: { exec: shell("redis-cli -h 127.0.0.1 -p 6379") } },
+  { readinessProbe: { exec: shell("redis-cli -h 127.0.0.1 -p 6379") } },
   shell("command -v redis-cli >/dev/null; exec redis-server"),
 ])("%j works on a replica", (server) => {
   expect(warningsAbout(server, /starts as a replica/)).toEqual([]);
 });
+
+test.for(["startupProbe", "livenessProbe"])(
+  "a %s that writes runs only in a sidecar, so only that one gets a warning",
+  (probe) => {
+    const writing = (name: string) => ({ name, [probe]: { exec: shell("redis-cli incr beats") } });
+    const pod = { spec: { containers: [writing("redis"), writing("other")] } };
+    expect(codeThatNeedsMaster({ pod, container: writing("redis") })).toEqual([expect.stringContaining("of container other")]);
+  },
+);
 
 test("kubectl warns if the server certainly saves outside its claim template", () => {
   const elsewhere = { volumeMounts: [{ name: "data", mountPath: "/elsewhere" }] };
