@@ -3,6 +3,7 @@
  * otherwise. `createdAt` is by the API server's clock.
  */
 
+import type { Reach } from "./status/unreached.ts";
 import type { CarriedRecord } from "./adoption/carried.ts";
 import type { Comparison, Workload } from "./adoption/comparison.ts";
 import type { UserServiceFacts } from "./adoption/services.ts";
@@ -33,7 +34,7 @@ export interface Address {
 }
 
 /** One pod of the group, from the API server's watch. */
-export interface PodFact extends ServerMemory {
+export interface PodFact extends ServerMemory, Reach {
   readonly name: string;
   readonly uid: string;
   readonly labels?: Readonly<Record<string, string>>;
@@ -342,7 +343,7 @@ export interface PromotionHint {
  * An outsider (or plain Redis) is a server that runs without redis-ha. It is in the group's workload, or behind the
  * Service that the group will take over. The group copies data from an outsider (adoption) or to an outsider (release).
  */
-export interface OutsiderFact extends ServerMemory {
+export interface OutsiderFact extends ServerMemory, Reach {
   readonly pod: string;
   readonly uid: string;
   readonly address: Address;

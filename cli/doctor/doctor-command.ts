@@ -5,15 +5,15 @@ import { EXIT, Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
-import { archiveLines } from "./archive-check.ts";
 import { beforeInstall } from "./before-install/before-install-command.ts";
-import { diagnose, exitCode, passedLines, renderFindings } from "./examine.ts";
+import { diagnose, exitCode, renderDiagnosis } from "./examine.ts";
 import { gather } from "./gather.ts";
 import { gatherForGroup } from "./one-group.ts";
 
 interface Flags extends TargetFlags {
   beforeInstall?: boolean;
   json?: boolean;
+  verbose?: boolean;
 }
 
 export function doctorCommand(): Command {
@@ -22,6 +22,7 @@ export function doctorCommand(): Command {
       "check the installation and the groups, also against the checklist for production; exit code 0: none, 1: warnings, 2: broken, 3: could not check",
     )
     .option("--before-install", "check whether the cluster can run redis-ha, and show its objects and rights")
+    .option("--verbose", "also each check that has passed, and the optional hints")
     .option("--json", "print JSON")
     .action((group: string | undefined, flags: Flags) =>
       runCommand(() =>
@@ -38,21 +39,14 @@ export function doctorCommand(): Command {
     );
 }
 
-async function check(target: Target, group: string | undefined, { json }: Flags): Promise<number> {
+async function check(target: Target, group: string | undefined, { json, verbose = false }: Flags): Promise<number> {
   const gathering = group === undefined ? gather(target) : gatherForGroup(target, await resolveGroup(group, target));
   const facts = await progress("checking the groups and the installation", gathering);
   const diagnosis = diagnose(facts, group !== undefined);
-  const { findings, passed } = diagnosis;
-  const colors = colorsFor();
   print(
     json === true
       ? JSON.stringify({ ...diagnosis, notLookedAt: facts.unread }, null, 2)
-      : [
-          ...passedLines(passed, colors),
-          ...archiveLines(facts.groups),
-          "",
-          ...renderFindings(findings, facts.unread, facts.groups.length, colors, diagnosis),
-        ],
+      : renderDiagnosis(diagnosis, facts, colorsFor(), verbose),
   );
-  return exitCode(findings, facts.unread.length === 0);
+  return exitCode(diagnosis.findings, facts.unread.length === 0);
 }

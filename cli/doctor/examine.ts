@@ -1,8 +1,10 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 
+import type { AdviceName } from "../../model/advice/catalogue.ts";
 import { plural } from "../../model/text/plural.ts";
 import { EXIT } from "../exit.ts";
 import { type Colors, table } from "../terminal.ts";
+import { archiveLines } from "./archive-check.ts";
 import { bySeverity, type Facts, type Finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 import { ITEMS, type Item } from "./items.ts";
@@ -52,9 +54,6 @@ export function diagnose(facts: Facts, isAboutOneGroup = false): Diagnosis {
   };
 }
 
-export const passedLines = (passed: readonly Passed[], colors: Colors): string[] =>
-  table(passed.map(({ item, message }) => [colors.green("passed"), colors.dim(item), message]));
-
 /**
  * Returns the exit code of the first case that applies: 2 (something is broken), 1 (a warning), 3 (some parts could not
  * be checked), 0 (all is well). Hints do not change the exit code.
@@ -65,16 +64,56 @@ export function exitCode(findings: readonly Finding[], isComplete: boolean): num
   return isComplete ? EXIT.ok : EXIT.failed;
 }
 
-/** Two lines for each finding, and one for each part that was not checked. */
+/** The NAMESPACE/GROUP with which a message about one group begins. */
+const SUBJECT = /^[a-z\d-]+\/[a-z\d-]+(?=[ :])/;
+
+/** A line for each finding and its fix, and one for each part that was not checked. What several groups share is said once. */
 export function findingLines(findings: readonly Finding[], unread: readonly string[], colors: Colors): string[] {
   const colour = { broken: colors.red, warning: colors.yellow, hint: colors.dim };
-  return [
-    ...findings.flatMap(({ level, check, message, mend }) => [
-      `${colour[level](level)} ${colors.dim(check)}: ${message}`,
-      `  fix: ${mend}`,
-    ]),
-    ...unread.map((what) => `${colors.dim("not checked")}: ${what}`),
-  ];
+  const alike = Map.groupBy(findings, ({ level, check, message }) => `${level} ${check} ${message.replace(SUBJECT, "")}`);
+  const lines = [...alike.values()].flatMap((same) => {
+    const [{ level, check, message }] = same as [Finding];
+    const groups = new Set(same.flatMap((one) => SUBJECT.exec(one.message)?.[0] ?? []));
+    const text = groups.size > 1 ? message.replace(SUBJECT, `each of ${[...groups].join(", ")}`) : message;
+    return [`${colour[level](level)} ${colors.dim(check)}: ${text}`, ...new Set(same.map(({ mend }) => `  fix: ${mend}`))];
+  });
+  return [...lines, ...unread.map((what) => `${colors.dim("not checked")}: ${what}`)];
+}
+
+/** A hint with one of these fixes is true of most groups or installations, and the choice is often right. */
+const OPTIONAL: ReadonlySet<string> = new Set<AdviceName>([
+  "addArchive",
+  "readAboutTls",
+  "enforcePodSecurity",
+  "readAboutParallelStart",
+  "removeCpuLimit",
+  "acceptSlowerPromotion",
+  "limitNamespaces",
+  "installNodeAgent",
+  "pinOwnImages",
+  "installAlerts",
+]);
+
+const isOptional = ({ level, advice }: Finding): boolean => level === "hint" && OPTIONAL.has(advice?.name ?? "");
+
+/** The findings that are worth an action, and one line for all the rest. With `verbose`, everything. */
+export function renderDiagnosis(diagnosis: Diagnosis, { unread, groups }: Facts, colors: Colors, verbose: boolean): string[] {
+  const { findings, passed, notChecked, hiddenHints } = diagnosis;
+  if (verbose) {
+    const rows = passed.map(({ item, message }) => [colors.green("passed"), colors.dim(item), message]);
+    return renderFindings(findings, unread, groups.length, colors, diagnosis).toSpliced(
+      -1,
+      0,
+      ...table(rows),
+      ...archiveLines(groups),
+    );
+  }
+  const subjects = new Set(findings.filter(isOptional).map(({ check }) => check));
+  const more = subjects.size === 0 ? "" : `, and optional hints on: ${[...subjects].join(", ")}`;
+  const elsewhere = hiddenHints === 0 ? "" : ". Without a group, doctor has hints on the installation too";
+  const rest = `${colors.green("passed")}: ${plural(passed.length, "check")}. --verbose shows them${more}${elsewhere}`;
+  const shown = findings.filter((one) => !isOptional(one));
+  return renderFindings(shown, unread, groups.length, colors, { notChecked }).toSpliced(-1, 0, rest);
 }
 
 export function renderFindings(
@@ -86,8 +125,8 @@ export function renderFindings(
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
   const checked = `${plural(groups, "group")} and the installation were checked`;
-  const unanswered = ITEMS.filter(({ name }) => notChecked.includes(name));
-  const unknown = [...unread, ...unanswered.map(({ name, passed }) => `${name}: could not find out whether ${passed}`)];
+  const unanswered = `${notChecked.join(", ")}, because a server or the cluster gave no answer`;
+  const unknown = notChecked.length === 0 ? unread : [...unread, unanswered];
   const hidden =
     hiddenHints === 0
       ? ""

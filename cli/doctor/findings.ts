@@ -31,6 +31,8 @@ export interface Finding {
   readonly mend: string;
   /** the same fix as a piece of the catalogue; absent: the handlers have worded it */
   readonly advice?: Omit<Advice, "text">;
+  /** strangers can reach the data now, so it comes before the findings of every level */
+  readonly isUrgent?: true;
 }
 
 /** A right that the handlers need, and whether they have it. */
@@ -150,4 +152,5 @@ export function finding(level: Level, check: string, message: string, mend: Advi
 export type Check = (facts: Facts) => Finding[];
 
 const ORDER: Readonly<Record<Level, number>> = { broken: 0, warning: 1, hint: 2 };
-export const bySeverity = (a: Finding, b: Finding): number => ORDER[a.level] - ORDER[b.level];
+const rankOf = ({ level, isUrgent }: Finding): number => (isUrgent ? -1 : ORDER[level]);
+export const bySeverity = (a: Finding, b: Finding): number => rankOf(a) - rankOf(b);

@@ -16,7 +16,7 @@ export const archived: Check = (facts) =>
 export const encrypted: Check = (facts) =>
   ofNewestPods(facts, ({ group, fact }) => {
     if (fact.settings.tlsSecret !== undefined) return [];
-    const message = `${group.name} does not use TLS, so its password and its data cross the network in plain text`;
+    const message = `${group.name} does not use TLS, so all its traffic crosses the network in plain text`;
     const mend = ADVICE.readAboutTls();
     return [finding("hint", "tls", message, mend)];
   });
@@ -43,7 +43,7 @@ function files(newest: NewestPod, facts: Facts): Finding[] {
   ];
 }
 
-function startOrder({ group, pod, workload }: NewestPod, { statefulSets = [] }: Facts): Finding[] {
+function startOrder({ group, pod }: NewestPod, { statefulSets = [] }: Facts): Finding[] {
   const owner = statefulSets.find(({ metadata }) => isOwnedBy(pod, metadata?.uid));
   if (owner === undefined || owner.spec?.podManagementPolicy === "Parallel") return [];
   return [
@@ -51,7 +51,7 @@ function startOrder({ group, pod, workload }: NewestPod, { statefulSets = [] }: 
       "hint",
       "persistence",
       `the StatefulSet of ${group.name} starts its pods one after the other, so one pod that cannot start keeps the later ones down`,
-      ADVICE.startPodsInParallel(workload),
+      ADVICE.readAboutParallelStart(),
     ),
   ];
 }

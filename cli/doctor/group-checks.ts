@@ -9,6 +9,7 @@ import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings/settings.ts";
 import { NAMES_A_CAUSE, splitHelp } from "../../model/status/causes.ts";
+import { unreachedText } from "../../model/status/unreached.ts";
 import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { unarmedGuards } from "../status/guard-words.ts";
 import type { PrintedGroup } from "../status/printed.ts";
@@ -34,7 +35,8 @@ export const states: Check = ({ groups }) =>
 
 /** @param cause the message of the notice that the next step answers */
 function faultOf(group: PrintedGroup, name: string, cause: string | undefined): string | undefined {
-  const { state, halted, notices, writes, intended } = group;
+  const { state, halted, notices, writes, intended, unreached } = group;
+  if (unreached !== undefined) return `${name}: ${unreachedText(unreached)}`;
   if (state === "halted") return `${name} is halted: ${halted ?? notices[0]?.message ?? "?"}`;
   const refusal = refusalOf(writes);
   if (refusal?.help !== undefined) return `${name}: ${writesText(refusal)}${cause === undefined ? "" : `; ${cause}`}`;

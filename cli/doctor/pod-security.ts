@@ -29,7 +29,7 @@ export const podSecurity: Check = (facts) =>
     const mend = ADVICE.enforcePodSecurity(namespace);
     return isRequired(facts)
       ? finding("broken", "security", `${problem}. This installation requires it, so new pods of the group are refused`, mend)
-      : finding("warning", "security", `${problem}. An attacker who controls the webhook could add privileged containers`, mend);
+      : finding("hint", "security", `${problem}. That would limit what a compromised webhook could add to its pods`, mend);
   });
 
 /**

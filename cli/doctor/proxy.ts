@@ -1,9 +1,11 @@
 /** Detects what routes Service traffic (kube-proxy or a replacement), and whether redis-ha was tested with it. */
+
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import type { Pod } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { meshOf } from "../../model/workloads/mesh.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
 import { groupsOf } from "./group-pods.ts";
 
@@ -47,17 +49,10 @@ export function untestedProxy(proxy: string, mend: Advice): Finding[] {
   return [finding("hint", "network", message, mend)];
 }
 
-/** The sidecars of service meshes, by container name. */
-const MESHES: ReadonlyMap<string, string> = new Map([
-  ["istio-proxy", "Istio"],
-  ["linkerd-proxy", "Linkerd"],
-  ["consul-dataplane", "Consul"],
-  ["kuma-sidecar", "Kuma"],
-]);
-
 /** The service mesh and the IP families of a pod, if redis-ha was not tested with them. */
-function untestedNetworks({ spec, status }: Pod): string[] {
-  const meshes = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].flatMap(({ name }) => MESHES.get(name) ?? []);
+function untestedNetworks(pod: Pod): string[] {
+  const { status } = pod;
+  const meshes = [meshOf(pod) ?? []].flat();
   const hasIpv6First = (status?.podIPs ?? []).length > 1 && status?.podIP?.includes(":") === true;
   return hasIpv6First ? [...meshes, "a dual-stack network with IPv6 first"] : meshes;
 }

@@ -2,6 +2,7 @@
 
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { cpuLimitText, LEAST_CPU_LIMIT } from "../../model/servers/cpu-limit.ts";
 import { thousandths } from "../../model/settings/quantity.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
@@ -75,21 +76,13 @@ function memoryFindings(facts: Facts, newest: NewestPod, maxmemory: number | und
   return [];
 }
 
-/** Redis runs commands in one thread, and a snapshot in a second process. A limit below one core throttles even the first. */
-const ONE_CORE = 1000;
-
 export const cpu: Check = (facts) =>
   ofNewestPods(facts, (newest) => {
     const { name } = newest.group;
     const limit = amountOf(newest, "limits", "cpu");
     if (limit !== undefined)
       return [
-        finding(
-          limit < ONE_CORE ? "warning" : "hint",
-          "cpu",
-          `${name} has a CPU limit of ${limit}m. A throttled server answers late, and can be taken for dead`,
-          ADVICE.removeCpuLimit(),
-        ),
+        finding(limit < LEAST_CPU_LIMIT ? "warning" : "hint", "cpu", `${name} ${cpuLimitText(limit)}`, ADVICE.removeCpuLimit()),
       ];
     if (amountOf(newest, "requests", "cpu")) return [];
     const message = `${name} has no CPU request, so on a busy node its servers get almost no CPU time`;

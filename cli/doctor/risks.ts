@@ -14,6 +14,7 @@ import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";
 import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
+import { exposingServices } from "./service-check.ts";
 import { advisedWorkload, ownerOf } from "./workloads.ts";
 
 export const sizes: Check = (facts) => {
@@ -197,6 +198,11 @@ function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
   const answers = printedPodsOf(facts, group).flatMap(({ hasPassword }) => hasPassword ?? []);
   const isOpen = answers.length > 0 ? answers.includes(false) : fact.settings.auth.kind === "none";
   if (!isOpen) return [];
+  const exposing = exposingServices(facts, group);
+  if (exposing.length > 0) {
+    const message = `${name} has no password, and is open outside the cluster through Service ${exposing.join(", ")}. Whoever reaches that address can read and delete all data`;
+    return [{ ...finding("warning", "data", message, ADVICE.readAboutClosingService()), isUrgent: true }];
+  }
   return [
     finding(
       "warning",

@@ -5,8 +5,8 @@ import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
-import { type Check, finding } from "./findings.ts";
-import { groupsOf } from "./group-pods.ts";
+import { type Check, type Facts, finding } from "./findings.ts";
+import { type GroupPods, groupsOf } from "./group-pods.ts";
 
 /**
  * Finds the user's Services that select both the master and replicas, as in many Helm charts. Writes that reach a
@@ -33,6 +33,20 @@ export const clientServices: Check = (facts) => {
       });
   });
 };
+
+/** The Services that lead from outside the cluster to the port of a group's Redis, as `NAME (TYPE)`. */
+export function exposingServices({ services }: Facts, { namespace, redis }: GroupPods): string[] {
+  const reachesRedis = (service: Service): boolean =>
+    redis.some(({ pod, fact }) => {
+      const ownPorts = [fact.port, ...(fact.portNames ?? [])];
+      const hasPort = service.spec?.ports?.some(({ port, targetPort = port }) => ownPorts.includes(targetPort));
+      return hasPort === true && leadsTo(service, pod.metadata?.labels ?? {});
+    });
+  return services
+    .filter(({ metadata, spec }) => metadata?.namespace === namespace && ["NodePort", "LoadBalancer"].includes(spec?.type ?? ""))
+    .filter(reachesRedis)
+    .map(({ metadata, spec }) => `${metadata?.name} (${spec?.type})`);
+}
 
 /** Whether the selector has labels of redis-ha, as in the Services that redis-ha makes. */
 const usesOurLabels = ({ spec }: Service): boolean =>

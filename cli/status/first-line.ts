@@ -1,5 +1,6 @@
 /** The first line of a group's status: its state, whether a write works, and what it survives. Pure. */
 
+import { unreachedText } from "../../model/status/unreached.ts";
 import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { isAtRisk, survivalText } from "../../model/workloads/survival.ts";
 import type { Colors } from "../terminal.ts";
@@ -12,7 +13,8 @@ export function firstLine(group: PrintedGroup, colors: Colors): string {
   return answers.length === 0 ? head : `${head}  ${answers.join("; ")}`;
 }
 
-function answersOf({ writes, survival, intended, stillServing }: PrintedGroup, colors: Colors): string[] {
+function answersOf({ writes, survival, intended, stillServing, unreached }: PrintedGroup, colors: Colors): string[] {
+  if (unreached !== undefined) return [colors.yellow(unreachedText(unreached))];
   if (stillServing !== undefined) return [`clients still use ${stillServing}, which runs without redis-ha`];
   const refusal = refusalOf(writes);
   // "Survives the loss of a node" would promise writes that fail already.

@@ -15,7 +15,11 @@ export interface Unarmed {
 }
 
 /** @param others how many other pods of the group have a sentinel */
-function wordsOf({ state, connected, peers }: GuardStatus, others: number): readonly [why: string, help: Advice] {
+function wordsOf(
+  { state, connected, peers }: GuardStatus,
+  others: number,
+  mesh: PrintedPod["mesh"],
+): readonly [why: string, help: Advice] {
   switch (state) {
     case "disabled":
       return [`${ANNOTATION.guard}, ${ANNOTATION.downAfter} or ${ANNOTATION.sentinel} switches it off`, ADVICE.enableGuard()];
@@ -38,9 +42,14 @@ function wordsOf({ state, connected, peers }: GuardStatus, others: number): read
         ADVICE.waitFor("redis-ha to adapt both to the number of pods"),
       ];
     case "unconnected":
+      if (mesh !== undefined && connected === 0)
+        return [`it reaches no other guard in the service mesh ${mesh}`, ADVICE.excludeGuardFromMesh(mesh)];
       return [`it is connected to ${connected} of ${peers} other guards`, ADVICE.openGuardPort()];
     case "proxied":
-      return ["a proxy is between the guards", ADVICE.excludeGuardFromMesh()];
+      return [
+        `${mesh === undefined ? "a proxy" : `the service mesh ${mesh}`} is between the guards`,
+        ADVICE.excludeGuardFromMesh(mesh),
+      ];
     case "starting":
       return ["it is starting", ADVICE.waitFor("the guard to start")];
     default:
@@ -51,9 +60,9 @@ function wordsOf({ state, connected, peers }: GuardStatus, others: number): read
 /** The pods whose guard is not armed, grouped by the reason. */
 export function unarmedGuards(pods: readonly PrintedPod[]): Unarmed[] {
   const others = pods.filter(({ sentinel }) => Boolean(sentinel)).length - 1;
-  const each = pods.flatMap(({ name, guard }) => {
+  const each = pods.flatMap(({ name, guard, mesh }) => {
     if (guard === undefined || guard.state === "armed") return [];
-    const [why, help] = wordsOf(guard, others);
+    const [why, help] = wordsOf(guard, others, mesh);
     return [{ pods: name, state: guard.state, why, help }];
   });
   return each

@@ -16,7 +16,9 @@ import type {
   RunTimeStatus,
 } from "../../model/status/status.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
+import type { Unreached } from "../../model/status/unreached.ts";
 import type { Intended, Writes } from "../../model/status/writes.ts";
+import type { Mesh } from "../../model/workloads/mesh.ts";
 import type { Survival } from "../../model/workloads/survival.ts";
 
 /** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
@@ -26,6 +28,7 @@ export interface PrintedPod {
   readonly name: string;
   readonly node: string | undefined;
   readonly claim?: string | undefined;
+  readonly mesh?: Mesh | undefined;
   readonly zone?: string | undefined;
   readonly role: "master" | "replica" | "sentinel" | "unknown";
   /**
@@ -86,6 +89,8 @@ export interface PrintedGroup {
   readonly writes?: Writes | undefined;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended | undefined;
+  /** the master, if redis-ha cannot reach it and knows of no fault */
+  readonly unreached?: Unreached | undefined;
   /** in a halted adoption: the plain Redis that the clients still use */
   readonly stillServing?: string | undefined;
   /** absent: the group is calm, or its state does not pass by itself */
@@ -108,6 +113,8 @@ export interface PrintedGroup {
   readonly masterSince: string | undefined;
   readonly masterReason: string | undefined;
   readonly service: string;
+  /** the further Services that select the same pod; absent: not known */
+  readonly otherServices?: readonly string[];
   /** address for clients outside the cluster; undefined if the group is not exposed */
   readonly outside: string | undefined;
   /** the pods that the master Service selects */

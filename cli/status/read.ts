@@ -2,6 +2,7 @@
 
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
+import { withLabels } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { LABEL } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
@@ -45,7 +46,7 @@ export function printedGroup(status: GroupStatus, objects: Objects, now: number)
 export async function readGroup(target: Target, name: GroupName): Promise<PrintedGroup> {
   const all = await readStatus({ ...target, namespace: name.namespace });
   const found = all.find(({ cluster }) => cluster === name.cluster);
-  if (found !== undefined) return found;
+  if (found !== undefined) return await withOtherServices(target, found).catch(() => found);
   const stopped = await withoutPods(target, name);
   if (stopped !== undefined) return stopped;
   const known = all.map(({ cluster }) => cluster).join(", ");
@@ -53,6 +54,22 @@ export async function readGroup(target: Target, name: GroupName): Promise<Printe
     `there is no group ${name.cluster} in namespace ${name.namespace}` +
       (known === "" ? "; redis-ha status -A shows all groups" : `; there are: ${known}`),
   );
+}
+
+/** Clients of an adopted Redis often use another name than the master Service's, such as that of a headless Service. */
+async function withOtherServices({ kube }: Target, group: PrintedGroup): Promise<PrintedGroup> {
+  const services = await listTrimmed<Service>(
+    kube,
+    PATH.services(group.namespace),
+    withLabels({ [LABEL.cluster]: group.cluster }),
+  );
+  const selected = new Map(services.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.selector?.[LABEL.instance]]));
+  const master = selected.get(group.service);
+  if (master === undefined) return group;
+  return {
+    ...group,
+    otherServices: [...selected.keys()].filter((name) => name !== group.service && selected.get(name) === master),
+  };
 }
 
 /** The handlers forget a group some minutes after its last pod, but its master Service stays. */

@@ -10,6 +10,7 @@ import { memoryText } from "../../model/status/pod-remarks.ts";
 import { isBehind } from "../../model/status/status.ts";
 import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
+import { unreachedText } from "../../model/status/unreached.ts";
 import { refusalOf, writesText } from "../../model/status/writes.ts";
 import { listed } from "../../model/text/short.ts";
 import type { Risk } from "../../model/workloads/survival.ts";
@@ -32,7 +33,7 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
     group.namespace,
     group.cluster,
     stateText(group, colors),
-    group.master ?? group.passing?.lateMaster ?? NONE,
+    group.master ?? group.passing?.lateMaster ?? group.unreached?.pod ?? NONE,
     `${group.replicas.attached}/${group.replicas.all}`,
     group.sentinels === undefined ? NONE : `${group.sentinels.answering}/${group.sentinels.known}`,
     group.masterSince === undefined ? NONE : duration(now - Date.parse(group.masterSince)),
@@ -44,7 +45,8 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
   const notLive = groups.filter(({ source }) => source === "kubernetes");
   const names = listed(notLive.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const which = notLive.length > 0 && notLive.length < groups.length ? [`  This applies only to ${names}`] : [];
-  const refusals = sorted.flatMap(({ namespace, cluster, writes }) => {
+  const refusals = sorted.flatMap(({ namespace, cluster, writes, unreached }) => {
+    if (unreached !== undefined) return [`  ${colors.yellow("!")} ${namespace}/${cluster}: ${unreachedText(unreached)}`];
     const refusal = refusalOf(writes);
     return refusal === undefined ? [] : [`  ${colors.red("!")} ${namespace}/${cluster}: ${writesText(refusal)}`];
   });
@@ -106,16 +108,21 @@ function failoverLines(group: PrintedGroup, colors: Colors, verbose: boolean): s
 
 const riskText = ({ message, help }: Risk): string => withHelp(message, help);
 
+function unconfirmedMaster({ passing, unreached }: PrintedGroup): string {
+  if (unreached !== undefined) return `${unreached.pod}, which does not answer redis-ha`;
+  return passing?.lateMaster === undefined ? "none" : `${passing.lateMaster}, whose answer is late`;
+}
+
 function masterLines(group: PrintedGroup, now: number): string[] {
   const since =
     group.masterSince === undefined
       ? ""
       : ` since ${group.masterSince} (${duration(now - Date.parse(group.masterSince))}, ${group.masterReason ?? "?"})`;
   const leads = group.leadsTo.length === 0 ? "none" : group.leadsTo.join(", ");
-  const late = group.passing?.lateMaster;
+  const others = group.otherServices?.length ? ` (also by ${listed(group.otherServices)})` : "";
   const route = [
-    `  master   ${group.master ?? (late === undefined ? "none" : `${late}, whose answer is late`)}${group.master === undefined ? "" : since}`,
-    `  Service  ${group.service === "" ? "none yet" : `${group.service} → ${leads}`}`,
+    `  master   ${group.master ?? unconfirmedMaster(group)}${group.master === undefined ? "" : since}`,
+    `  Service  ${group.service === "" ? "none yet" : `${group.service} → ${leads}${others}`}`,
   ];
   return [
     ...(group.master === undefined && group.intended !== undefined ? [] : route),

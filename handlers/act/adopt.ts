@@ -2,9 +2,11 @@
  * Completes an adoption. A Redis of the group, called the copy, has replicated the data of a plain Redis, which runs
  * without redis-ha. The copy now replaces the plain Redis as master.
  */
+
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { AdoptAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { milliseconds } from "../../model/text/amounts.ts";
 import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, type Server, serverOf } from "./context.ts";
 import { copyLateUsers } from "./copy-users.ts";
 import { isDemoted } from "./demote.ts";
@@ -54,7 +56,13 @@ export async function adopt(context: ActContext, { member, outsider, epoch, afte
     return failed(
       `${copy.name} has the data of ${outsider.pod}, but the selector of the Service could not be changed yet: ${end.routed.why}`,
     );
-  context.say(REASON.Adopted, `${copy.name} has copied the data of ${outsider.pod} and is the master now; ${stopwatch.text()}`);
+  // Clients wait at the paused server until they are disconnected from it.
+  const waitedMs = stopwatch.timeline.steps.find(({ step }) => step === "cut")?.ms ?? stopwatch.elapsedMs;
+  context.say(
+    REASON.Adopted,
+    `${copy.name} has copied the data of ${outsider.pod} and is the master now; clients waited ${milliseconds(Math.round(waitedMs))}`,
+    { steps: stopwatch.text() },
+  );
   return DONE;
 }
 

@@ -3,6 +3,7 @@
  * policies to find the master and the needed majority. Pure.
  */
 
+import { unreachedMaster } from "./unreached.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
@@ -60,10 +61,12 @@ export function groupSummary(seen: Seen): GroupSummary {
   const expectsNoMaster = intended?.condition === "left" || intended?.condition === "stopped";
   const passing = isHalted(seen, facts, found) || expectsNoMaster ? undefined : passingOf(facts, seen.plan, found);
   const isLate = passing?.lateMaster !== undefined;
-  const writes = isBlocked(seen) || isLate ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended), passing);
+  const unreached = isHalted(seen, facts, found) || isLate || intended ? undefined : unreachedMaster(facts, found);
+  const mayHaveMaster = isLate || unreached !== undefined;
+  const writes = isBlocked(seen) || mayHaveMaster ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended), passing);
   return {
     ...group,
-    state: isLate ? "degraded" : stateOf(seen, facts, found, writes),
+    state: mayHaveMaster ? "degraded" : stateOf(seen, facts, found, writes),
     readAt: facts.at,
     ...masterOf(facts, found),
     redis: {
@@ -84,7 +87,7 @@ export function groupSummary(seen: Seen): GroupSummary {
     ...(writes === undefined ? {} : { writes }),
     ...(intended === undefined ? {} : { intended }),
     ...(isHalted(seen, facts, found) && found.kind !== "confirmed" && stillServing(seen)),
-    ...(passing === undefined ? {} : { passing }),
+    ...(unreached === undefined ? passing && { passing } : { unreached }),
     ...warningsOf(seen),
   };
 }

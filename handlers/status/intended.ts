@@ -1,10 +1,12 @@
 /** Tells a condition that a user has asked for from an outage: an adoption, a scale to 0, or the way back. Pure. */
+
 import type { GroupFacts, MemberFact, RedisUp } from "../../model/facts.ts";
 import { ownRedis, redisMembers, redisUp, sameAddress } from "../../model/members.ts";
 import { LABEL } from "../../model/names.ts";
 import type { Plan } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
+import { unreachedText } from "../../model/status/unreached.ts";
 import type { Intended, WorkloadsWant } from "../../model/status/writes.ts";
 import { listed } from "../../model/text/short.ts";
 import { STATUS } from "../../model/timing.ts";
@@ -29,9 +31,14 @@ export function plainMaster({ outsiders }: GroupFacts): { readonly pod: string; 
   return outsiders.flatMap(({ pod, redis }) => (redis.state === "up" && redis.role === "master" ? [{ pod, redis }] : []))[0];
 }
 
-/** A plain Redis that refuses the group's password still serves its clients. */
+/** A plain Redis that refuses the group's password, or that redis-ha cannot reach, still has its clients. */
 export const servingPlainPod = (facts: GroupFacts): string | undefined =>
-  (plainMaster(facts) ?? facts.outsiders.find(({ redis }) => redis.state === "denied" || redis.state === "unknown"))?.pod;
+  (
+    plainMaster(facts) ??
+    facts.outsiders.find(
+      ({ redis, isReady }) => (isReady && redis.state !== "up") || redis.state === "denied" || redis.state === "unknown",
+    )
+  )?.pod;
 
 function withoutPods(
   { masterService, failedCreate }: GroupFacts,
@@ -66,6 +73,9 @@ function adopting(facts: GroupFacts, plan: Plan | undefined, isStalled: boolean)
     const restarts = facts.settings.adoption === "restart" && facts.outsiders.length === 0 && !isStalled;
     return restarts ? { condition: "adopting", progress: "the server restarts as the group's first pod" } : undefined;
   }
+  const { state } = facts.outsiders.find(({ pod }) => pod === serving)?.redis ?? {};
+  if (state === "timeout" || state === "refused" || state === "invalid")
+    return { condition: "adopting", progress: unreachedText({ pod: serving }) };
   const copier = redisUp(facts).find(({ redis }) => facts.outsiders.some(({ address }) => sameAddress(redis.master, address)));
   if (plan?.notices.some(({ reason }) => reason === REASON.AdoptionBlocked) === true || hasObstacle(facts))
     return { condition: "adopting", progress: `clients still use ${serving}, and the adoption waits for you` };

@@ -38,6 +38,7 @@ export function memberStatus(member: MemberFact, facts: GroupFacts, found: Found
     ...(pod.node === undefined ? {} : { node: pod.node }),
     ...(zone === undefined ? {} : { zone }),
     ...(pod.ip === undefined ? {} : { ip: pod.ip }),
+    ...(pod.mesh === undefined ? {} : { mesh: pod.mesh }),
     createdAt: pod.createdAt,
     restarts: pod.restarts,
     terminating: pod.terminating,

@@ -1,4 +1,5 @@
 /** Converts a pod of the API server into a fact. Pure. */
+import { reachOf } from "./reach.ts";
 import type { Container, ContainerStatus, Pod } from "../../kube/types.ts";
 import { word } from "../../model/archive/archiver.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -79,6 +80,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     restarts: status?.restartCount ?? 0,
     lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status) || errorBeforeServer(pod, status),
     ...kubeletWords(pod, redis?.name),
+    ...reachOf(pod),
     nodeGoing: false,
     ...slotFacts(pod),
     roleLabel: labels[LABEL.role],

@@ -3,6 +3,7 @@
  * finds their outsiders: pods that run without redis-ha, and may have data that the group must copy.
  */
 
+import { reachOf } from "./reach.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
@@ -274,6 +275,7 @@ export function outsiderOf(pod: Pod, groupPort = REDIS_PORT, groupContainer?: st
     terminating: deletionTimestamp !== undefined,
     hasNoSandbox: hasNoSandbox(pod),
     ...serverMemory(pod, container),
+    ...reachOf(pod),
     ...(hasSeveral && container !== undefined && { container }),
     ...(JSON.stringify(labels).length <= MAX_LABELS_LENGTH ? { labels } : {}),
   };

@@ -2,7 +2,9 @@
  * Removes the parts of a watched object that redis-ha does not use. A tenant decides how large an object is, and
  * redis-ha keeps the objects of all tenants in memory.
  */
+
 import { PREFIX } from "../../model/names.ts";
+import { AMBIENT_ANNOTATION } from "../../model/workloads/mesh.ts";
 import type { KubeObject } from "../types.ts";
 
 /** The maximum total length of the annotations that an object keeps. The annotations of redis-ha fit within it. */
@@ -31,7 +33,8 @@ export function trim(object: KubeObject, { keepManagedFields }: { readonly keepM
   let remaining = MAX_CHARACTERS;
   metadata.annotations = Object.fromEntries(
     Object.entries(annotations).filter(([key, text]) => {
-      if (!key.startsWith(PREFIX) || key.length + text.length > remaining) return false;
+      const isUsed = key.startsWith(PREFIX) || key === AMBIENT_ANNOTATION;
+      if (!isUsed || key.length + text.length > remaining) return false;
       remaining -= key.length + text.length;
       return true;
     }),

@@ -28,10 +28,8 @@ export const ON_DATA = {
     const retain = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: "Retain" } });
     return say`${command(shell`kubectl patch pv ${volume} -p ${retain}`)} && ${inNamespace(namespace, shell`delete pvc ${claim}`)}`;
   }),
-  addArchive: change(() => `nothing for a cache; otherwise set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`),
-  readAboutTls: look(
-    () => "nothing if the network is encrypted or only yours; otherwise see docs/tls.md. A rollout cannot add TLS",
-  ),
+  addArchive: change(() => `unless it is a cache, set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`),
+  readAboutTls: look(() => "if others share an unencrypted network, add TLS, which needs a stop of the group (docs/tls.md)"),
   addVolumes: change(() => TO_VOLUMES),
   keepCarriedSettings: change(
     (options: readonly string[], lines: readonly string[]) =>
@@ -39,16 +37,21 @@ export const ON_DATA = {
   ),
   keepUsers: change(
     () =>
-      `nothing if a program makes them again; otherwise put their lines of ACL LIST into a Secret, and name it in the annotation ${ANNOTATION.usersFrom} (docs/password.md)`,
+      `unless a program makes them again, put their lines of ACL LIST into a Secret, and name it in the annotation ${ANNOTATION.usersFrom} (docs/password.md)`,
   ),
   inspectCertificate: look(
     (namespace: string) =>
       say`${command(shell`kubectl -n ${namespace} describe certificate`)}   (cert-manager), or put the right files into it: docs/tls.md`,
   ),
   useOwnSecret: change(() => `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`),
-  useVolumesUnlessCache: change(() => `nothing for a cache; otherwise ${TO_VOLUMES}`),
+  useVolumesUnlessCache: change(() => `unless it is a cache, ${TO_VOLUMES}`),
   readAboutAddingPassword: look(
-    () => 'a rollout cannot add a password to a running group; see docs/annotations.md, "The password"',
+    () =>
+      `limit who can connect with ${ANNOTATION.networkPolicy}, or add a password, which needs a stop of the group (docs/annotations.md, "The password")`,
+  ),
+  readAboutClosingService: look(
+    () =>
+      `give the Service the type ClusterIP in your manifest, and remove ${ANNOTATION.expose} if it is set. If clients outside need it, add a password or a firewall (docs/expose.md)`,
   ),
   readAboutPasswordChange: look(() => "see docs/password.md for the next step"),
 };

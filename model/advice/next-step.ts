@@ -6,7 +6,7 @@ import { refusalOf } from "../status/writes.ts";
 import type { Advice } from "./advice.ts";
 import { ADVICE } from "./catalogue.ts";
 
-type Known = "writes" | "intended" | "passing";
+type Known = "writes" | "intended" | "passing" | "unreached";
 
 export type AdvisedGroup = Pick<GroupSummary, "namespace" | "cluster" | "state"> & {
   readonly [Field in Known]?: GroupSummary[Field] | undefined;
@@ -51,6 +51,10 @@ function stands({ state, halted, notices, intended }: AdvisedGroup, reason: Reas
 
 /** Returns undefined if the user has nothing to do, or if a Warning says it. */
 export function nextStep(group: AdvisedGroup): NextStep | undefined {
+  const { unreached, namespace } = group;
+  // The Warnings of such a group only follow from the missing answers.
+  if (unreached !== undefined)
+    return { advice: unreached.mesh ? ADVICE.admitHandlersToMesh(unreached.mesh) : ADVICE.findWhatKeepsOut(namespace) };
   const [reason, advise = ofState] = STEPS.find(([reason]) => stands(group, reason)) ?? [];
   const advice = advise(group);
   return advice === undefined ? undefined : { advice, ...(reason && { reason }) };

@@ -2,16 +2,17 @@
 
 import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
-import { change, command, look, say } from "./advice.ts";
+import { change, command, look, risky, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, setAnnotation } from "./kubectl.ts";
 
 export const ON_PODS = {
   readLog: look((namespace: string, source: string) => inNamespace(namespace, shell`logs ${source}`)),
   describe: look((namespace: string, kind: string, name: string) => inNamespace(namespace, shell`describe ${kind} ${name}`)),
-  replaceUninjectedPod: change(
-    (namespace: string, pod: string) =>
-      say`${command(shell`kubectl -n ${namespace} delete pod ${pod}`)}   (its workload creates a new pod; the namespace must not have the label ${LABEL.injection}=disabled)`,
-  ),
+  replaceUninjectedPod: risky((namespace: string, pod: string) => {
+    const seeLabels = command(shell`kubectl get namespace ${namespace} --show-labels`);
+    const replace = inNamespace(namespace, shell`delete pod ${pod}`);
+    return say`check that the namespace has no label ${LABEL.injection}=disabled: ${seeLabels}. Then let its workload replace the pod, which loses the data in its memory: ${replace}`;
+  }),
   requestMoreMemory: change(() => "raise resources.requests.memory to what the server uses, and set maxmemory"),
   allowMoreEphemeralStorage: change(
     () =>

@@ -40,7 +40,6 @@ export const ON_PROTECTION = {
   addPodsForGuard: change(() => "run at least three pods, and more pods than the quorum"),
   runFewerPods: change(() => "run fewer pods"),
   openGuardPort: change(() => `if all pods run and have a guard, allow port ${GUARD_PORT} between them`),
-  excludeGuardFromMesh: change(() => `exclude port ${GUARD_PORT} from the service mesh`),
   waitBeforeMove: wait(() => "wait until all pods work: only then can one be moved"),
   waitForMove: wait(() => "wait, because redis-ha is about to move a pod"),
   allowMove: change(() => `lower ${ANNOTATION.minReplicasToWrite}, so that a replica can be moved`),

@@ -10,7 +10,7 @@ export const ON_STATES = {
   waitFor: wait((what: string) => `wait for ${what}`),
   seeStatus: look((group: string) => command(shell`redis-ha status ${group}`)),
   watchStatus: look((group: string) => command(shell`redis-ha status ${group} --watch`)),
-  acceptSlowerPromotion: look(() => "nothing. A change of master takes about 0.3 s longer (docs/design/failover.md)"),
+  acceptSlowerPromotion: look(() => "allow about 0.3 s more for a change of master (docs/design/failover.md)"),
   seeControllerManager: look(
     () =>
       say`check that kube-controller-manager runs, or ask the provider of a hosted control plane: ${command("kubectl -n kube-system get pods -l component=kube-controller-manager")}`,

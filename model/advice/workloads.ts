@@ -3,13 +3,8 @@
 import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { type ArgoApplication, COMPARE_OPTIONS } from "../workloads/argo-cd.ts";
-import { change, joined, say, type Wording } from "./advice.ts";
+import { change, joined, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation, waitForScale } from "./kubectl.ts";
-
-// `kubectl replace` would write the whole copy into this annotation, and the next `kubectl apply` would then remove all that
-// the user's file lacks, such as the group's annotations.
-const NOT_APPLIED = { annotations: { "kubectl.kubernetes.io/last-applied-configuration": null } };
-const PARALLEL = JSON.stringify({ metadata: NOT_APPLIED, spec: { podManagementPolicy: "Parallel" } });
 
 /** The place of a server's option in a pod template. */
 export interface OptionPlace {
@@ -47,14 +42,7 @@ export const ON_WORKLOADS = {
     ];
     return say`Restart the group without TLS, and then make this change again. This restart keeps only the data that Redis saves: ${joined(steps, " && ")}`;
   }),
-  // The user's manifest may lack the annotations, so the new StatefulSet is a copy of the running one. The file keeps that
-  // copy in case its creation fails.
-  startPodsInParallel: change((workload: AdvisedWorkload) => {
-    const file = `${workload.name}-parallel.yaml`;
-    const copy = onWorkload(workload, "patch", shell`-p ${PARALLEL} --dry-run=client -o yaml > ${file}`);
-    const replace = inNamespace(workload.namespace, shell`replace --force --cascade=orphan -f ${file}`);
-    return say`${copy} && ${replace}   (replaces the StatefulSet by a copy with its annotations, while the pods keep running. Then set podManagementPolicy: Parallel in your manifest too)`;
-  }),
+  readAboutParallelStart: look(() => "set podManagementPolicy: Parallel, as docs/production.md#start-the-pods-in-parallel shows"),
   injectAgain: change(
     (workload: AdvisedWorkload) =>
       say`${onWorkload(workload, "rollout restart")}   (updates the injected parts; this is optional)`,

@@ -15,6 +15,7 @@ import type { GuardReport } from "../servers/guard.ts";
 import type { Work } from "../servers/work.ts";
 import type { Survival } from "../workloads/survival.ts";
 import type { Timeline } from "./timeline.ts";
+import type { Reach, Unreached } from "./unreached.ts";
 import type { Intended, Writes } from "./writes.ts";
 
 /**
@@ -62,6 +63,8 @@ export interface GroupSummary extends GroupId {
   readonly writes?: Writes;
   /** absent: the group is in no condition that a user has asked for */
   readonly intended?: Intended;
+  /** the master, if redis-ha cannot reach it and knows of no fault. The state is "degraded" then */
+  readonly unreached?: Unreached;
   /** in a halted adoption: the plain Redis that the clients still use */
   readonly stillServing?: string;
   /** absent: the group is calm, or its state does not pass by itself */
@@ -151,7 +154,7 @@ export interface MasterPeriod {
   readonly epoch: number;
 }
 
-export interface MemberStatus {
+export interface MemberStatus extends Pick<Reach, "mesh"> {
   readonly pod: string;
   readonly node?: string;
   readonly zone?: string;

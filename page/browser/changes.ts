@@ -1,7 +1,7 @@
 /** Shows the latest changes of master and the former masters. Only the steps of the newest change are expanded. */
 import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
-import { absolute, stepTime } from "../model/format.ts";
+import { absolute, milliseconds } from "../model/format.ts";
 import { chartOf, type StepChart } from "../model/timeline-steps.ts";
 import { spaced, titleOf } from "../model/words.ts";
 import type { GroupDetail } from "../wire.ts";
@@ -36,7 +36,7 @@ function changeView(change: Timeline, title: string, open: boolean, now: number)
         { class: "change-way mono" },
         `${change.from === "" ? "none" : change.from} → ${change.to === "" ? "none" : change.to}`,
       ),
-      h("span", { class: "change-total" }, stepTime(chart.total)),
+      h("span", { class: "change-total" }, milliseconds(chart.total)),
       h("span", { class: "quiet" }, when(Date.parse(change.startedAt), now)),
     ),
     h("p", { class: "quiet" }, `${change.cause}${change.outcome === "done" ? "" : ` (${change.outcome})`}`),
@@ -51,7 +51,7 @@ function chartView({ bars, ticks, total }: StepChart, change: Timeline, title: s
     h(
       "caption",
       { class: "hidden" },
-      `Steps of the ${title.toLowerCase()} at ${absolute(Date.parse(change.startedAt))}, ${stepTime(total)} in all`,
+      `Steps of the ${title.toLowerCase()} at ${absolute(Date.parse(change.startedAt))}, ${milliseconds(total)} in all`,
     ),
     h(
       "thead",
@@ -83,8 +83,8 @@ function chartView({ bars, ticks, total }: StepChart, change: Timeline, title: s
               h("rect", { class: "took", x: `${bar.left}%`, width: `${bar.width}%`, y: 5, height: 12, rx: 2 }),
             ),
           ),
-          h("td", { class: "number" }, stepTime(bar.at)),
-          h("td", { class: "number quiet" }, `+${stepTime(bar.took)}`),
+          h("td", { class: "number" }, milliseconds(bar.at)),
+          h("td", { class: "number quiet" }, `+${milliseconds(bar.took)}`),
         ),
       ),
     ),
@@ -97,7 +97,7 @@ function axis(ticks: StepChart["ticks"], total: number): Piece {
     { width: "100%", height: 16 },
     ticks
       .filter(({ left }) => left < 94)
-      .map(({ ms, left }) => h("text", { key: ms, x: `${left}%`, y: 12, class: "tick" }, ms === 0 ? "0" : stepTime(ms))),
+      .map(({ ms, left }) => h("text", { key: ms, x: `${left}%`, y: 12, class: "tick" }, ms === 0 ? "0" : milliseconds(ms))),
     total > 0 ? undefined : h("text", { x: "0%", y: 12, class: "tick" }, "0"),
   );
 }

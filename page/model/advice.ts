@@ -7,7 +7,7 @@ import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { refusalOf } from "../../model/status/writes.ts";
 import type { GroupDetail } from "../wire.ts";
-import { duration, grouped, sentence } from "./format.ts";
+import { grouped, sentence } from "./format.ts";
 
 export interface Command {
   /** what it does */
@@ -41,7 +41,8 @@ export function adviceFor(group: GroupDetail): Advice[] {
   const next = typeof advice === "object" ? [shown(group, advice)] : adviceForWrites(group);
   if (state === "halted" && reason === undefined && candidates.length > 0) return [...next, choices(group)];
   // Advice to wait for a pod would contradict the warning Stalled.
-  const isExplained = passing?.lateMaster !== undefined || notes.some((note) => note.reason === REASON.Stalled);
+  const isExplained =
+    (passing?.lateMaster ?? group.unreached) !== undefined || notes.some((note) => note.reason === REASON.Stalled);
   return state === "degraded" && intended === undefined && !isExplained ? [...next, ...adviceForPods(group)] : next;
 }
 
@@ -49,7 +50,7 @@ export function adviceFor(group: GroupDetail): Advice[] {
 function shown(group: GroupDetail, { text, commands, effect, isRisky }: CatalogueAdvice): Advice {
   const step = sentence(commands.reduce((rest, command) => rest.replace(`: ${command}`, ""), text));
   const awaitsFailover = effect === "wait" && group.state === "masterless";
-  const downAfter = `Sentinel reports a silent master as down after ${duration(group.settings.downAfterMs)}.`;
+  const downAfter = `Sentinel reports a silent master as down after ${group.settings.downAfterMs / 1000} s.`;
   const own = commands.map((text, index) => ({ label: index === 0 ? "Run" : "Then run", text, risky: isRisky === true }));
   return { text: awaitsFailover ? `${step} ${downAfter}` : step, commands: own.length > 0 ? own : [pods(group)] };
 }

@@ -5,6 +5,7 @@ import { workText } from "../../model/servers/work.ts";
 import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
 import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
 import type { Note, RestoreStatus } from "../../model/status/status.ts";
+import { unreachedText } from "../../model/status/unreached.ts";
 import { refusalOf } from "../../model/status/writes.ts";
 import { REASON_OF, survivalText } from "../../model/workloads/survival.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
@@ -19,7 +20,7 @@ export interface Verdict {
   readonly headline: string;
   /** each save, copy, load and rewrite that runs */
   readonly work: readonly { readonly text: string; readonly percent: number | undefined }[];
-  /** the confirmed master */
+  /** the confirmed master, or the one that redis-ha cannot reach */
   readonly master: string | undefined;
   /** the last confirmed master, if there is none now */
   readonly lastMaster: string | undefined;
@@ -69,6 +70,8 @@ function withMaster(group: GroupDetail, master: string, news: readonly NewsItem[
 
 function withoutMaster(group: GroupDetail, notes: readonly Note[]): Answers {
   const { record, lostAt, state } = group;
+  if (group.unreached !== undefined)
+    return { master: group.unreached.pod, lastMaster: undefined, since: undefined, why: undefined, loss: undefined };
   if (group.intended !== undefined)
     return { master: undefined, lastMaster: record?.pod, since: undefined, why: undefined, loss: undefined };
   const [first] = notes;
@@ -123,6 +126,7 @@ function headlineOf(group: GroupDetail): string {
   const refusal = refusalOf(group.writes);
   if (refusal !== undefined && state !== "halted" && refusal.cause !== "no-master") return sentence(refusal.message);
   if (group.passing?.lateMaster !== undefined) return `The answer of the master ${group.passing.lateMaster} is late.`;
+  if (group.unreached !== undefined) return `${unreachedText(group.unreached)}.`;
   if (intended !== undefined) return sentence(intended.progress);
   return stateHeadline(group);
 }

@@ -54,8 +54,10 @@ export function wordOf({
   survival,
   writes,
   intended,
-}: Pick<GroupRow, "state" | "staleSince" | "mode" | "survival" | "writes" | "intended">): StateWord {
+  unreached,
+}: Pick<GroupRow, "unreached" | "state" | "staleSince" | "mode" | "survival" | "writes" | "intended">): StateWord {
   if (staleSince !== undefined) return STALE;
+  if (unreached !== undefined) return { ...STATE.degraded, word: "No answer", urgency: 2.2 };
   const refusal = refusalOf(writes);
   const hasMaster = state === "degraded" || (state === "handover" && refusal?.cause !== "paused");
   if (refusal !== undefined && (hasMaster || intended !== undefined)) return WRITES_FAIL;

@@ -56,7 +56,7 @@ export class Cache {
   }
 
   readonly status = (): Promise<string> => outputOf("status", "-n", this.namespace, "cache")();
-  readonly doctor = (): Promise<string> => outputOf("doctor", "-n", this.namespace)();
+  readonly doctor = (): Promise<string> => outputOf("doctor", "--verbose", "-n", this.namespace)();
   readonly events = async (): Promise<string> => {
     const { items } = await this.k8s.kube.list<CoreEvent>(PATH.events(this.namespace), {
       query: { fieldSelector: "source=redis-ha" },

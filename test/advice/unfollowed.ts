@@ -35,6 +35,7 @@ export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   installWithImages: BEFORE_INSTALL,
   synchronizeClocks: "all nodes of a test cluster have the clock of one machine",
   askAdministrator: "it asks a person",
+  admitHandlersToMesh: "the test cluster has no service mesh",
   excludeGuardFromMesh: "the test cluster has no service mesh",
   pinOwnImages: "the test cluster's nodes get their images from files, and not from a registry that knows digests",
   upgradePlainRedis: "the test cluster has no image of a Redis older than 6.2",

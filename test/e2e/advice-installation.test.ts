@@ -15,7 +15,7 @@ import { filter, unfilter } from "./lib/firewall.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
 import { test } from "./lib/scenario.ts";
 
-const findings = outputOf("doctor");
+const findings = outputOf("doctor", "--verbose");
 const untilGone = ({ text }: Advice): Promise<void> =>
   untilSlowly(`the end of "${text}"`, async () => expect(await findings()).not.toContain(text));
 

@@ -1,4 +1,6 @@
 /** Follows the advice of `doctor` (test/advice/README.md). Pieces that change the pod template share one roll-out. */
+import { readFileSync } from "node:fs";
+import { blocksOf } from "../guides/blocks.ts";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, MARK } from "../../model/names.ts";
@@ -93,16 +95,18 @@ test.concurrent(
       await cache.scale(1);
 
       // Only the server can tell that this container sets no password.
-      const printed = await untilAdvised(namespace, "growToThree", "startPodsInParallel", "readAboutAddingPassword");
+      const printed = await untilAdvised(namespace, "growToThree", "readAboutParallelStart", "readAboutAddingPassword");
       await follow(ADVICE.growToThree(cache.workload), printed);
       await cache.untilPods(3);
       const uids = async (): Promise<unknown[]> => (await cache.untilRolledOut(3)).map(({ metadata }) => metadata?.uid);
       const before = await uids();
-      await follow(ADVICE.startPodsInParallel(cache.workload), printed);
+      const page = readFileSync(new URL("../../docs/production.md", import.meta.url), "utf8");
+      const commands = blocksOf(page).flatMap((block) => (block.commands.includes("parallel.yaml") ? block.commands : []));
+      await follow({ ...ADVICE.readAboutParallelStart(), commands }, printed, { words: { NAMESPACE: namespace, NAME: "cache" } });
       await cache.apply(manifest);
       await cache.apply({ ...manifest, spec: { ...manifest.spec, podManagementPolicy: "Parallel" } });
       expect(await uids()).toEqual(before);
-      expect(JSON.stringify(await doctor(namespace))).not.toMatch(/startPodsInParallel|growToThree/);
+      expect(JSON.stringify(await doctor(namespace))).not.toMatch(/readAboutParallelStart|growToThree/);
       await cache.expectKeys();
     });
   },

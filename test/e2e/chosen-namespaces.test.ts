@@ -65,7 +65,7 @@ test("with --only-namespaces a group without all rights gets no master, until th
   timeout: 360_000,
 }, async ({ k8s, space }) => {
   const cli = commandLine(ownCluster());
-  const doctor = async (): Promise<string> => (await cli.run("doctor", "-n", space.namespace)).stdout;
+  const doctor = async (): Promise<string> => (await cli.run("doctor", "--verbose", "-n", space.namespace)).stdout;
   expect(await doctor()).toContain("can read Secrets in each namespace that gets a group");
   try {
     await follow(ADVICE.limitNamespaces(), doctor, { words: { NAMES: space.namespace } });
@@ -128,7 +128,7 @@ test("with --only-named-secrets the handlers read only the Secrets that the comm
   try {
     await install(cli, "--only-named-secrets");
     expect(await install(cli), "an upgrade").toContain("only Secrets that you grant by name");
-    expect((await cli.run("doctor", "-n", namespace)).stdout).not.toContain("can read Secrets");
+    expect((await cli.run("doctor", "--verbose", "-n", namespace)).stdout).not.toContain("can read Secrets");
 
     // Also check that a group's pods can start under the stricter policies of a dedicated namespace (docs/security.md).
     await dedicate(k8s, namespace, ["own", TLS_SECRET]);

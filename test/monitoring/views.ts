@@ -1,4 +1,5 @@
 /** Builds the view of a sample group, with fields of INFO for its servers. The real parser and policies compute the rest. */
+import type { Reach } from "../../model/status/unreached.ts";
 import type { GroupView } from "../../handlers/group/source.ts";
 import { redisFact } from "../../handlers/observe/replies.ts";
 import { decide } from "../../handlers/policies/decide.ts";
@@ -15,6 +16,8 @@ export type Info = Readonly<Record<string, string | number>>;
 export interface Round extends Situation {
   /** by pod */
   readonly info?: Readonly<Record<string, Info>>;
+  /** what Kubernetes says about all pods */
+  readonly reach?: Reach;
   readonly workloadsWant?: WorkloadsWant;
 }
 
@@ -46,8 +49,12 @@ function factsOf(round: Round): GroupFacts {
   const facts = expand(change(HEALTHY, round));
   return {
     ...facts,
-    members: facts.members.map((one) => ({ ...one, redis: withInfo(one.redis, round.info?.[one.pod.name]) })),
-    outsiders: facts.outsiders.map((one) => ({ ...one, redis: withInfo(one.redis, round.info?.[one.pod]) })),
+    members: facts.members.map((one) => ({
+      ...one,
+      pod: { ...one.pod, ...round.reach },
+      redis: withInfo(one.redis, round.info?.[one.pod.name]),
+    })),
+    outsiders: facts.outsiders.map((one) => ({ ...one, ...round.reach, redis: withInfo(one.redis, round.info?.[one.pod]) })),
   };
 }
 

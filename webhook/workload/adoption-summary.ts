@@ -41,7 +41,7 @@ function namesOfStatefulSet({ workload, settings, oldReplicas }: WorkloadChange,
   if (oldReplicas > 1 || forbidden.has(ANNOTATION.masterService))
     return `The names of pods will not follow the master, and a headless Service may not: ${use}`;
   if (serviceName === service) return `The name of pod ${name}-${firstOrdinal} will not follow the master: ${use}`;
-  return `Its Services and the pod's DNS name will lead to the master: ${service} at once, headless names when DNS caches expire`;
+  return `Its Services will lead to the master, as will ${service}. If one is headless, its DNS names follow when caches expire`;
 }
 
 /** The last line, or several if `kubectl` would cut one off. Each value that the webhook sets is given, because no setting may change silently. */

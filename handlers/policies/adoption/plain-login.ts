@@ -21,14 +21,13 @@ export function waitForLogin(facts: GroupFacts, source: OutsiderFact): Step {
   return waiting(REASON.Adopting, `${subject} ${problemOf(facts, source)}`);
 }
 
-function problemOf(facts: GroupFacts, { pod, address, redis, hasTls }: OutsiderFact): string {
+function problemOf(facts: GroupFacts, { pod, address, redis, hasTls, mesh }: OutsiderFact): string {
   const groupHasTls = facts.settings.tlsSecret !== undefined;
-  if (redis.state === "timeout") return "does not answer";
+  const inMesh = mesh === undefined ? "" : `; ${ADVICE.admitHandlersToMesh(mesh).text}`;
+  if (redis.state === "timeout") return `does not answer${inMesh}`;
   if (redis.state !== "denied") {
-    const withTls = groupHasTls
-      ? ""
-      : ` without TLS. If it speaks only TLS, set ${ANNOTATION.tls} to secret:NAME with its certificate`;
-    return `does not answer on port ${address.port}${withTls}. If it has another port, set ${ANNOTATION.port}`;
+    const withTls = groupHasTls ? "" : `. If it speaks only TLS, set ${ANNOTATION.tls} to secret:NAME with its certificate`;
+    return `does not answer on port ${address.port}${groupHasTls ? "" : " without TLS"}${inMesh}${withTls}. If it has another port, set ${ANNOTATION.port}`;
   }
   if (hasTls === true)
     return (

@@ -145,7 +145,7 @@ function causeOf(context: Context, member: MemberFact, progress: PodProgress | u
     return {
       kind: "terminating",
       words: "it is still terminating after its grace period",
-      help: `check its node and its finalizers. If the node is gone for good: ${force}`,
+      help: `see whether a finalizer keeps it. ${force}`,
     };
   }
   const redis = ownRedis(member);
@@ -176,6 +176,12 @@ function silent({ group }: GroupFacts, member: MemberFact): Cause {
   const isRedis = pod.hasRedis && ownRedis(member) === undefined;
   const server = isRedis ? `its Redis on port ${pod.port}` : "its sentinel";
   const state = (isRedis ? member.redis : member.sentinel)?.state;
+  if (pod.mesh !== undefined && state !== "denied")
+    return {
+      kind: "mesh",
+      words: `${server} does not answer redis-ha`,
+      help: `${ADVICE.admitHandlersToMesh(pod.mesh).text}. Otherwise ${ADVICE.readServerLog(group.namespace, pod.name).text}`,
+    };
   if (state === "refused")
     return {
       kind: state,

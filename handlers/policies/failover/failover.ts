@@ -221,7 +221,7 @@ function waitForOtherSide({ facts }: Context, lost: Address): Step | undefined {
   if (couldVote < majority(facts) || awaited.length === 0) return undefined;
   const message =
     `redis-ha promotes no replica until it reaches ${listed(awaited.map(nameOf))}, which may have newer writes behind a network partition. ` +
-    `If such a pod is gone for good, run: ${ADVICE.forceDeletePod(facts.group.namespace, awaited[0]?.pod.name ?? "").text}. ` +
+    `${ADVICE.forceDeletePod(facts.group.namespace, awaited[0]?.pod.name ?? "").text}. ` +
     `Or give up these writes, and choose a master: ${toChoose(facts)}`;
   return { actions: [], notices: [{ reason: REASON.WaitingForLastMaster, message }], state: "masterless" };
 }

@@ -30,7 +30,7 @@ export const quorumAndHalt: Policy = ({ facts, found, memory }): Step => {
       ? [
           {
             reason: REASON.QuorumLost,
-            message: `fewer than ${needed} of ${sentinelCount} sentinels answer, so they cannot elect a master`,
+            message: `fewer than ${needed} of ${sentinelCount} sentinels answer redis-ha. If the others are down, they cannot elect a master`,
           },
         ]
       : restored

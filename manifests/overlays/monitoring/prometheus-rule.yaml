@@ -54,8 +54,8 @@ spec:
           for: 2m
           labels: { severity: critical }
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.group }}: {{ $value }} sentinels answer, too few to elect a master"
-            description: "No replica can become master until more sentinels answer."
+            summary: "{{ $labels.namespace }}/{{ $labels.group }}: {{ $value }} sentinels answer redis-ha, too few for a failover"
+            description: "The others are down, or redis-ha cannot reach them. redis-ha status shows whether writes are known to fail."
             runbook_url: docs/runbooks.md#redishaquorumlost
         - alert: RedisHaReplicaMissing
           # A pod whose copy or load makes progress is not missing.

@@ -8,11 +8,11 @@ import { healthy, redis } from "./doctor-facts.ts";
 const labelled = (labels: Record<string, string>) => ({ ...healthy(), namespaceLabels: new Map([["shop", labels]]) });
 
 test.each([{}, { [POD_SECURITY.label]: "privileged" }, { "pod-security.kubernetes.io/warn": "restricted" }])(
-  "a namespace with two groups and the labels %j gets one warning",
+  "a namespace with two groups and the labels %j gets one hint",
   (labels) => {
     const pods = [redis("a"), redis("b", { cluster: "carts" })];
     const mend = expect.stringContaining("kubectl label namespace shop pod-security.kubernetes.io/enforce=baseline");
-    expect(podSecurity({ ...labelled(labels), pods })).toMatchObject([{ level: "warning", check: "security", mend }]);
+    expect(podSecurity({ ...labelled(labels), pods })).toMatchObject([{ level: "hint", check: "security", mend }]);
   },
 );
 

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { diagnose, renderFindings } from "../../../cli/doctor/examine.ts";
+import { diagnose, exitCode, renderDiagnosis, renderFindings } from "../../../cli/doctor/examine.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
 import { ITEMS } from "../../../cli/doctor/items.ts";
 import { aboutGroup } from "../../../cli/doctor/one-group.ts";
@@ -14,7 +14,7 @@ import { PLAIN } from "../../../cli/terminal.ts";
 import type { Deployment, Pod, StatefulSet } from "../../../kube/types.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { injected } from "../webhook/support.ts";
-import { DEPLOYMENT, group, healthy, NOW, redis } from "./doctor-facts.ts";
+import { DEPLOYMENT, group, healthy, NOW, redis, service } from "./doctor-facts.ts";
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const EXAMPLE = read("manifests/examples/production.yaml");
@@ -233,4 +233,47 @@ test("doctor warns of a postStart hook that writes, and says what to do", () => 
       mend: expect.stringContaining("through Service store-master"),
     }),
   ]);
+});
+
+test("the usual choices of a healthy group are one line and no warning, and --verbose has them all", () => {
+  const usual = EXAMPLE.replace(/redis-ha.io\/(archive|tls).*|podManagementPolicy.*/g, "");
+  const facts = { ...factsOf(usual), namespaceLabels: new Map([["shop", {}]]) };
+  const diagnosis = diagnose(facts, true);
+  expect(exitCode(diagnosis.findings, true)).toBe(0);
+  const short = renderDiagnosis(diagnosis, facts, PLAIN, false).join("\n");
+  expect(short).toMatch(/^passed: \d+ checks.*persistence, archive, tls, security/m);
+  expect(short).not.toContain("fix:");
+  const verbose = renderDiagnosis(diagnosis, facts, PLAIN, true).join("\n");
+  for (const { message } of [...diagnosis.findings, ...diagnosis.passed]) expect(verbose).toContain(message);
+  expect(verbose).not.toContain("fix: nothing");
+});
+
+test.each([
+  ["NodePort", 6379, false, true],
+  ["LoadBalancer", 6379, false, true],
+  ["NodePort", 6379, true, false],
+  ["NodePort", 9121, false, false],
+  ["ClusterIP", 6379, false, false],
+])("a Service of type %s to port %i, with a password: %s, comes before all else: %s", (type, port, hasPassword, isFirst) => {
+  const services = [service("public", { app: "store" }, { type, ports: [{ port }] })];
+  const [first] = diagnose({ ...withAnswers({ hasPassword }), services, dnsEndpoints: 0 }).findings;
+  expect(first?.message).toContain(isFirst ? `Service public (${type})` : "DNS");
+});
+
+test("what several groups share is said once, with each fix", () => {
+  const of = (name: string, mend: string) => ({ level: "hint", check: "cpu", message: `shop/${name} is slow`, mend }) as const;
+  expect(renderFindings([of("a", "x"), of("b", "x"), of("c", "y")], [], 3, PLAIN).slice(0, -1)).toEqual([
+    "hint cpu: each of shop/a, shop/b, shop/c is slow",
+    "  fix: x",
+    "  fix: y",
+  ]);
+});
+
+test.each([
+  ["Istio", "unconnected", "excludeInboundPorts"],
+  ["Linkerd", "unconnected", "skip-inbound-ports"],
+  ["Istio ambient", "proxied", "dataplane-mode=none"],
+] as const)("guards in %s get a step that fits it", (mesh, state, step) => {
+  const { findings } = diagnose(withAnswers({ mesh, guard: { state, connected: 0, peers: 2, pauses: 0 } }), true);
+  expect(findings).toMatchObject([{ message: expect.stringContaining(mesh), mend: expect.stringContaining(step) }]);
 });

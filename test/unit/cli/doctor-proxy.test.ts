@@ -1,4 +1,6 @@
 /** `redis-ha doctor` reports a network setup with which redis-ha was not tested, such as IPVS or Cilium. */
+import { trim } from "../../../kube/limits/trim.ts";
+import { meshOf } from "../../../model/workloads/mesh.ts";
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";
@@ -78,4 +80,10 @@ test.each([[["fd00::1"]], [["10.0.0.1", "fd00::1"]]])("the addresses %j are a te
   const pod = redis("a");
   const status = { ...pod.status, podIP: ips[0] ?? "", podIPs: ips.map((ip) => ({ ip })) };
   expect(examine({ ...healthy(), pods: [{ ...pod, status }] }).filter(({ check }) => check === "network")).toEqual([]);
+});
+
+test("the annotation of Istio ambient outlasts the trimming of a pod", () => {
+  const pod = { metadata: { annotations: { "ambient.istio.io/redirection": "enabled" } } };
+  trim(pod, { keepManagedFields: false });
+  expect(meshOf(pod)).toBe("Istio ambient");
 });

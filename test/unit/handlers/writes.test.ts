@@ -1,4 +1,6 @@
 /** From a server's INFO to the answer "does this group take writes?", in the status, on the page and in the metrics. */
+import { states } from "../../../cli/doctor/group-checks.ts";
+import { healthy } from "../cli/doctor-facts.ts";
 import { Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
 import { printedGroup } from "../../../cli/status/read.ts";
@@ -156,7 +158,7 @@ describe("an intended condition", () => {
 
   test.each<[string, Round]>([
     ["the workload wants pods and gets none", { ...STOPPED, workloadsWant: "pods" }],
-    ["the plain Redis of an adoption is silent", { ...ADOPTION, outside: { p: "timeout" } }],
+    ["the plain Redis of an adoption is silent", { ...ADOPTION, service: { record: null }, outside: { p: "timeout" } }],
     ["the master is silent", { redis: { a: "timeout" } }],
   ])("it is an outage if %s", (_, round) => {
     const { intended, writes } = groupSummary(viewAfter(round));
@@ -172,3 +174,59 @@ test("a halted adoption says that the plain Redis still serves, also before any 
   expect(linesOf({ ...view, facts: undefined, plainPod })[0]).toBe(linesOf(view)[0]);
   expect(groupSummary({ ...viewAfter({}), halted, plainPod }).stillServing).toBeUndefined();
 });
+
+describe("a server that does not answer, and that Kubernetes calls Ready", () => {
+  const reach = { isReady: true } as const;
+  const SILENT = "timeout for=2m";
+  const all = (state: string) => ({ a: state, b: state, c: state });
+  const MASTERLESS = 'redis_ha_group_state{state="masterless"} 1';
+
+  test.each<[string, Round]>([
+    ["only the master", { redis: { a: SILENT } }],
+    ["all servers", { redis: all(SILENT), sentinels: all(SILENT) }],
+    ["all servers behind a proxy", { redis: all("refused for=2m"), sentinels: all("refused for=2m") }],
+  ])("is no outage: %s", async (_, round) => {
+    const view = viewAfter({ ...round, reach });
+    expect(linesOf(view)[0]).toContain("gets no answer from a, which Kubernetes calls Ready");
+    expect(linesOf(view).join()).not.toMatch(/writes fail|--force|next master/);
+    expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "No answer" }, master: "a" });
+    expect(await metricsOf(view)).not.toContain(MASTERLESS);
+  });
+
+  test.each<[string, Round]>([
+    ["the pod is not Ready", { reach: {} }],
+    ["a sentinel reports it as down", { sentinels: { b: "a 7 s_down" } }],
+    ["no sentinel watches it", { sentinels: all("idle") }],
+    ["the replicas have lost it too", { redis: { a: SILENT, b: "replica a 1000 down=60s", c: "replica a 1000 down=60s" } }],
+  ])("but it is one if %s", async (_, round) => {
+    const view = viewAfter({ reach, redis: { a: SILENT }, ...round });
+    expect(linesOf(view)[0]).toContain("writes fail");
+    expect(await metricsOf(view)).toContain(MASTERLESS);
+  });
+
+  test.each([SILENT, "refused"])("an adoption waits, and offers no command that discards the data: %s", (p) => {
+    const round = { ...ADOPTION, service: { record: null }, outside: { p } };
+    const lines = linesOf(viewAfter({ ...round, reach })).join();
+    expect(lines).toMatch(/adopting.*gets no answer from p/);
+    expect(lines).not.toMatch(/writes fail|start-empty|next:/);
+    expect(causeAfter(round)).toBe("no-master");
+  });
+
+  test.each<Round>([
+    { ...ADOPTION, service: { record: null }, outside: { p: "refused" } },
+    { redis: all(SILENT), sentinels: all(SILENT) },
+  ])("a service mesh is named, with its own step (%#)", (round) => {
+    expect(linesOf(viewAfter({ ...round, reach: { ...reach, mesh: "Istio" } })).join()).toMatch(/mesh Istio.*PERMISSIVE/);
+    expect(linesOf(viewAfter({ ...round, reach })).join()).not.toContain("mesh");
+  });
+});
+
+test.each([REASON.QuorumLost, REASON.EndpointsLate, REASON.WaitingForLastMaster, REASON.HaltedSecretMissing])(
+  "status, doctor and the page give the same next step for %s",
+  (reason) => {
+    const view = { ...viewAfter({}), halted: { reason, message: "it happened" } };
+    const [found] = states({ ...healthy(), groups: [printed(view)] });
+    expect(linesOf(view)).toContain(`  next: ${found?.mend}`);
+    expect(verdictOf(groupStatus(view), []).advice[0]?.commands.map(({ text }) => text)).toEqual(found?.advice?.commands);
+  },
+);

@@ -31,8 +31,7 @@ test("only the catalogue builds commands for the user", () => {
 });
 
 test("each piece whose command can lose data is marked", () => {
-  const canLose =
-    /--force(?! --cascade=orphan)|start-empty|delete pvc|\.promote\b|\.restore\b|REPAIR|replicaof|deluser|requirepass/;
+  const canLose = /--force|start-empty|delete pvc|\.promote\b|\.restore\b|REPAIR|replicaof|deluser|requirepass/;
   const unmarked = Object.entries(PIECES).filter(([, { word, isRisky }]) => canLose.test(String(word)) && !isRisky);
   // This one first lets the volume outlast its PVC.
   expect(unmarked.map(([name]) => name)).toEqual(["deleteClaimKeepVolume"]);
@@ -42,6 +41,7 @@ test("each piece whose command can lose data is marked", () => {
 test.each([
   ADVICE.forceDeletePod("shop", "a"),
   ADVICE.giveUpLastPod("shop", "a"),
+  ADVICE.replaceUninjectedPod("shop", "a"),
   ADVICE.startOrGiveUpClaim(ADVICE.deleteClaim("shop", "data")),
   ADVICE.upgradePlainRedis({ namespace: "shop", kind: "deployment", name: "cache" }, "redis", "redis:6.2"),
   ADVICE.giveUpUser({ group: { namespace: "shop", cluster: "cache" }, pod: "a" }, "app"),

@@ -8,9 +8,9 @@ import { contextAt, workload } from "./support.ts";
 const annotations = { "redis-ha.io/cluster": "cache" };
 
 test.for<[number, JsonObject, JsonObject, RegExp]>([
-  [1, {}, {}, /the pod's DNS name will lead to the master: cache-master at once, headless names when DNS caches expire/],
+  [1, {}, {}, /will lead to the master, as will cache-master. If one is headless, its DNS names follow/],
   [3, {}, {}, /names of pods will not follow.*use Service cache-master/],
-  [1, { ports: [{ containerPort: 6379 }, { containerPort: 9121 }] }, {}, /the pod's DNS name will lead to the master/],
+  [1, { ports: [{ containerPort: 6379 }, { containerPort: 9121 }] }, {}, /its DNS names follow/],
   [1, {}, { "redis-ha.io/master-service": "cache-pods" }, /cache-0 will not follow.*use Service cache-pods/],
 ])("the adoption of a StatefulSet of %i, with %j and %j", ([pods, server, more, words]) => {
   const plain = plainWorkload({ kind: "StatefulSet", strategy: "default", pods, storage: "memory" }, server);
