@@ -9,6 +9,8 @@ import { ServiceFaults } from "./service-faults.ts";
 import type { Proc } from "./world/world.ts";
 
 const LOOK_MS = 500;
+/** A state ends early after this many looks in a row that find new writes without the lost master. */
+const STEADY_LOOKS = 20;
 /** The longest times without an acknowledged write, in ms. */
 const LIMIT_MS = {
   withMajority: 15_000,
@@ -30,10 +32,16 @@ export class Availability {
   #ableSince: number | undefined;
   #followedAt: number | undefined;
   #wasSaidToSurvive = false;
+  #lostMaster: RedisServer | undefined;
+  #steadyLooks = 0;
 
   constructor(group: SimGroup, broken: (why: string) => void) {
     this.#group = group;
     this.#broken = broken;
+  }
+
+  get hasOvercomeLoss(): boolean {
+    return this.#steadyLooks >= STEADY_LOOKS;
   }
 
   /** Called just before each fault. */
@@ -44,6 +52,7 @@ export class Availability {
       this.#wroteAt = world.now;
       this.#look();
     } else if (world.now < this.#endsAt) {
+      this.#lostMaster = this.#group.master?.redis;
       const [view] = leader?.handlers?.groups() ?? [];
       this.#wasSaidToSurvive = view !== undefined && groupSummary(view).survival?.node === true;
     }
@@ -51,14 +60,16 @@ export class Availability {
 
   #look(): void {
     const { world, writers, running } = this.#group;
-    if (world.now >= this.#endsAt) return;
+    if (world.now >= this.#endsAt || this.hasOvercomeLoss) return;
     world.schedule(LOOK_MS, () => this.#look());
     // The first client has a node of its own.
     const acknowledged = writers[0]?.acknowledged.size ?? 0;
     if (acknowledged === this.#acknowledged) {
-      this.#withoutWrites();
+      this.#steadyLooks = 0;
+      if (!this.#lacksReplicas()) this.#withoutWrites();
       return;
     }
+    if (this.#lostMaster !== undefined && !this.#reaches(this.#lostMaster.proc)) this.#steadyLooks += 1;
     this.#acknowledged = acknowledged;
     this.#wroteAt = world.now;
     this.#ableSince = undefined;
@@ -79,6 +90,14 @@ export class Availability {
       this.#broken(`${outage}, although the status said that the group survives the loss of a node`);
     else if (now - (this.#followedAt ?? now) > LIMIT_MS.afterCommand) this.#broken(`${outage}, even after the printed command`);
     else if (this.#followedAt === undefined && now - this.#wroteAt > LIMIT_MS.untilCommand) this.#followCommand(outage);
+  }
+
+  /** Sentinels with their own pods can outlive most Redis pods. min-replicas-to-write then stops the new master on purpose. */
+  #lacksReplicas(): boolean {
+    const { shape, pods, master } = this.#group;
+    const servers = pods.flatMap(({ redis, ending, site }) => (ending && site === undefined ? [] : (redis ?? [])));
+    const isMinority = servers.filter(({ proc }) => this.#reaches(proc)).length * 2 < servers.length;
+    return shape.apart === true && isMinority && this.#reaches(master?.redis?.proc) && !this.#wasSaidToSurvive;
   }
 
   #reaches(proc: Proc | undefined): boolean {

@@ -4,7 +4,7 @@ import { LASTING_STATES, type LastingState } from "./lasting-states.ts";
 import type { Shape } from "./shape.ts";
 import type { Random } from "./world/random.ts";
 
-const BEGINS_AT = 3000;
+const BEGINS_AT = 4000;
 /** How long the state outlasts the loss: enough for a grace period, for the wait for a command, and for its effect. */
 const WATCHED_MS = 90_000;
 
@@ -28,12 +28,19 @@ export const LOSSES = {
  * @param of which of three Deployments is in the state
  */
 export function lossInState(
+  { apart }: Partial<Shape>,
   state: LastingState,
   loss: (at: number) => Fault,
   afterMs: number,
   of: "replica" | "sentinel" = "sentinel",
 ): Fault[] {
-  return [{ at: BEGINS_AT, kind: "lasting state", state, of, ms: afterMs + WATCHED_MS }, loss(BEGINS_AT + afterMs)];
+  // In three Deployments, the first master shares its node with a replica.
+  const spread: Fault = { at: 0, kind: "ask for a handover", target: "other replica" };
+  return [
+    ...(apart === true ? [spread] : []),
+    { at: BEGINS_AT, kind: "lasting state", state, of, ms: afterMs + WATCHED_MS },
+    loss(BEGINS_AT + afterMs),
+  ];
 }
 
 /** The only pod that stays is stalled, so the master may end without a switchover. */
@@ -50,14 +57,15 @@ export function drawLastingSituation(random: Random, drawn: Shape): { shape: Sha
     return { shape: { ...shape, stateful: true }, faults: shrinksBesideStall(random.integer(5000, 40_000)) };
   // A surge pod gets a slot after 30 s, and min-replicas-to-write falls after 60 s.
   const afterMs = random.pick([8000, 32_000, 32_000, 62_000]) + random.integer(0, 12_000);
+  const workload = random.pick(Object.values(WORKLOADS));
   const of = random.pick(["replica", "sentinel"] as const);
   return {
     shape: {
       ...shape,
-      ...random.pick(Object.values(WORKLOADS)),
+      ...workload,
       nodes: shape.replicas + random.integer(0, 1),
       reuse: random.chance(0.3),
     },
-    faults: lossInState(random.pick(STATES), random.pick(Object.values(LOSSES)), afterMs, of),
+    faults: lossInState(workload, random.pick(STATES), random.pick(Object.values(LOSSES)), afterMs, of),
   };
 }

@@ -25,7 +25,7 @@ const CASES = STATES.flatMap((state) =>
       state,
       workload,
       loss,
-      plan: { seed: 1, shape: { ...SHAPE, ...ofWorkload }, faults: lossInState(state, fault, 40_000) },
+      plan: { seed: 1, shape: { ...SHAPE, ...ofWorkload }, faults: lossInState(ofWorkload, state, fault, 40_000) },
     })),
   ),
 );

@@ -8,6 +8,12 @@ const SENTINELS = "handlers/policies/sentinels/sentinels.ts";
 
 export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
   {
+    name: "a pod that has never started has a vote",
+    law: "a group fails over in a stuck rollout",
+    plan: "node-lost-in-stuck-rollout.json",
+    changes: [change("model/members.ts", "started && slot !== undefined", "slot !== undefined")],
+  },
+  {
     name: "a server that is cut off keeps its priority",
     law: "a server without the last master's history is not elected",
     needs: "guard",

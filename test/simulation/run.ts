@@ -183,7 +183,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   group.size ??= plan.shape.size;
   group.ledger.onPromotion = (server, by, linkDownMs) => laws.promoted(server, by, linkDownMs);
 
-  await world.run(schedule(plan.faults) + 200, bad);
+  await world.run(schedule(plan.faults) + 200, () => bad() || laws.availability.hasOvercomeLoss);
   const during = urgent();
   if (during !== undefined) return during;
   faults.undoAll();
