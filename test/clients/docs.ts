@@ -12,6 +12,7 @@ const FENCES: Readonly<Record<string, string>> = {
   ".java": "java",
   ".rs": "rust",
   ".rb": "ruby",
+  ".php": "php",
 };
 
 const begin = (what: string): string => `<!-- ${what}: npm run clients -- --docs --json bench/clients/results.json -->`;

@@ -15,7 +15,7 @@ const values = readOptions("clients", "Measures real client libraries during fau
   only: {
     type: "string",
     default: Object.keys(PROGRAMS).join(","),
-    help: "the clients, or `libraries` or `queues`, separated by commas",
+    help: "the clients, or `libraries`, `queues` or `frameworks`, separated by commas",
   },
   faults: { type: "string", help: "the faults, separated by commas; default: all" },
   configs: { type: "string", default: CONFIGS.join(","), help: "the settings of the clients" },

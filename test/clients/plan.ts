@@ -14,7 +14,11 @@ const ofKind = (kind: Program["kind"], names: readonly string[] = Object.keys(PR
 
 /** Reads the value of `--only`. Throws if a name is unknown. */
 export function clientsIn(list: string): string[] {
-  const sets: Readonly<Record<string, string[]>> = { libraries: ofKind(undefined), queues: ofKind("queue") };
+  const sets: Readonly<Record<string, string[]>> = {
+    libraries: ofKind(undefined),
+    queues: ofKind("queue"),
+    frameworks: ofKind("framework"),
+  };
   const names = list.split(",").flatMap((name) => sets[name] ?? name);
   for (const name of names) programOf(name);
   return [...new Set(names)];
@@ -29,7 +33,12 @@ const SHARED_FAULTS: readonly string[] = ["partition", "node-off", "node-off-age
  */
 export function plan(clients: readonly string[], faults: readonly string[], runs: number): Planned[] {
   const alone = (names: readonly string[]): string[][] => names.map((name) => [name]);
-  const byKind = [ofKind(undefined, clients), ofKind("queue", clients), ...alone(ofKind("benchmark", clients))];
+  const byKind = [
+    ofKind(undefined, clients),
+    ofKind("queue", clients),
+    ofKind("framework", clients),
+    ...alone(ofKind("benchmark", clients)),
+  ];
   const batchesOf = (fault: string): string[][] =>
     SHARED_FAULTS.includes(fault) ? byKind.filter((batch) => batch.length > 0) : alone(clients);
   const numbers = Array.from({ length: runs }, (_, index) => index + 1);

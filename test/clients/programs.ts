@@ -27,7 +27,9 @@ export interface Program {
   /** the command that starts the writers, with full paths */
   readonly start: () => Promise<readonly string[]>;
   /** Default: a library. A benchmark reports no keys, so its lost writes are not counted. */
-  readonly kind?: "queue" | "benchmark";
+  readonly kind?: "queue" | "framework" | "benchmark";
+  /** its writes are messages, so lost ones are errors and no missing keys */
+  readonly onlyPublishes?: true;
 }
 
 const FOLDER = join(import.meta.dirname, "programs");
@@ -156,6 +158,34 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
     needs: "Debian 12's package ruby-sidekiq",
     build: [["ruby", "-e", 'gem "sidekiq"']],
     start: async () => ["ruby", at("sidekiq", "main.rb")],
+  },
+  "socket-io": {
+    title: "Socket.IO's Redis adapter",
+    kind: "framework",
+    onlyPublishes: true,
+    language: "Node.js",
+    pin: ["package.json", /redis-adapter": "(.*)"/],
+    source: "main.mjs",
+    needs: "npm",
+    ...node("socket-io", "main.mjs"),
+  },
+  redisson: {
+    title: "Redisson",
+    kind: "framework",
+    language: "Java",
+    pin: ["pom.xml", /<artifactId>redisson<\/artifactId>\s*<version>(\d+\.[^<]*)</],
+    source: "src/main/java/Main.java",
+    ...java("redisson"),
+  },
+  "php-sessions": {
+    title: "phpredis",
+    kind: "framework",
+    language: "PHP",
+    pin: ["main.php", /PHPREDIS = "(.*)"/],
+    source: "main.php",
+    needs: "Debian 12's packages php-cli and php-redis",
+    build: [["php", "--ri", "redis"]],
+    start: async () => ["php", at("php-sessions", "main.php")],
   },
   "redis-benchmark": {
     title: "redis-benchmark",

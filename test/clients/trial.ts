@@ -72,7 +72,8 @@ export async function trial(environment: Environment, fault: string, options: Tr
     const samples: Sample[] = [];
     for (const one of running) {
       const measured = measure(one.lines, one.stamps, { faultAtMs, endMs, writers: one.writers, stuckAfterMs: SILENT_MS });
-      const lost = programOf(one.name).kind === "benchmark" ? undefined : (await environment.missing(one.keys)).length;
+      const { kind, onlyPublishes } = programOf(one.name);
+      const lost = kind === "benchmark" || onlyPublishes ? undefined : (await environment.missing(one.keys)).length;
       samples.push({ client: one.name, config: one.config, fault, ...measured, lost });
     }
     return { fault, samples, strays, stallMs, ...(stays ? { offSeconds } : {}) };

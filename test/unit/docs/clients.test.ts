@@ -9,6 +9,8 @@ test.each(WITH_SETTINGS)("docs/clients shows the settings of the program %s", (n
   expect(read("clients/README.md")).toContain(settingsBlock(name));
 });
 
-test.each(WITH_SETTINGS)("the measurements name %s with its pinned version", (name, { title }) => {
+const IN_TABLE = WITH_SETTINGS.filter(([, { kind }]) => kind !== "framework");
+
+test.each(IN_TABLE)("the measurements name %s with its pinned version", (name, { title }) => {
   expect(read("measurements.md")).toContain(`[${title}](clients/README.md#${name}) ${versionOf(name)}`);
 });
