@@ -25,7 +25,7 @@ import {
 import { EVICTABLE_VOLUMES } from "../../webhook/pod/autoscaler.ts";
 import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
 import { jsonPointer, type Operation, type Path } from "../../webhook/pod/patch.ts";
-import { tcpProbes } from "../../webhook/pod/probes.ts";
+import { tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
 import { SENTINEL_PROBE_TIMES } from "../../webhook/pod/sentinel-container.ts";
 import { isOurSpread } from "../../webhook/pod/spread.ts";
@@ -109,11 +109,13 @@ function container(work: Work, object: JsonObject, index: number, port: number):
   work.items(object, ["env"], (item) => isOurVariable(asString(field(item, "name")) ?? "") && !isUsersPassword(item), path);
   work.items(object, ["volumeMounts"], (item) => VOLUMES.includes(field(item, "name")), path);
   // Remove a TCP probe only if its port, period and thresholds match the webhook's probe. Otherwise the user wrote it.
-  for (const [name, probe] of Object.entries(tcpProbes(port))) {
+  // Releases up to 0.5.0 have added this startup probe.
+  const startupProbe = { tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 };
+  for (const [name, probe] of Object.entries({ startupProbe, ...tcpProbes(port) })) {
     const [program, , ...own] = strings(at(object, name, "exec", "command")) ?? [];
     const injected = name === "readinessProbe" ? [probe, SENTINEL_PROBE] : [probe];
     const alive = program === INJECTED.aliveCommand;
-    if (alive && own.length > 0) work.replace([...path, name, "exec", "command"], own);
+    if (alive && own.length > 0 && own[0] !== WAIT_FLAG) work.replace([...path, name, "exec", "command"], own);
     else if (alive || injected.some((one) => covers(field(object, name), one))) work.remove([...path, name]);
   }
   const hook = at(object, "lifecycle", "preStop", "exec", "command");

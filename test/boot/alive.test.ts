@@ -38,10 +38,12 @@ test.each(SUPPORTED)(
     expect(await pod.probe(...ping)).not.toBe(0);
     expect(await pod.probe("sh", "-c", "exit 3")).toBe(3);
 
+    const startupProbe = pod.probe("--wait");
     // Slow down loading to 10 ms per key, so that the probe gets LOADING. The server answers clients after each KiB.
     pod.startRedis(["--appendonly", "no", "--key-load-delay", "10000", "--loading-process-events-interval-bytes", "1024"]);
     await until("the server loads its data", async () => (await pod.redis.log()).includes("Loading RDB"));
     expect(await pod.probe(...ping)).toBe(0);
+    expect(await startupProbe, "a startup probe that began before the server").toBe(0);
     expect(await pod.redis.log(), "still loading").not.toContain("DB loaded from disk");
   },
 );

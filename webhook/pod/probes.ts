@@ -8,13 +8,24 @@ import type { PodView } from "./view.ts";
 /** With a grace period below this many seconds, a master may not have time to hand its role over to a replica. */
 const SHORT_GRACE_S = 10;
 
-/** The probes of a Redis container without TLS, by their field names. */
+/** With this argument, docker/boot/alive waits up to 20 s for the server. */
+export const WAIT_FLAG = "--wait";
+
+/**
+ * Succeeds when the server answers, which it does while it loads its data. It allows ten minutes, because an image can have
+ * a slow entrypoint. A TCP probe would fail once in most starts, and the kubelet reports each failure as a Warning.
+ */
+const startupProbe = (port: number): JsonObject => ({
+  exec: { command: [INJECTED.aliveCommand, String(port), WAIT_FLAG] },
+  periodSeconds: 1,
+  timeoutSeconds: 30,
+  failureThreshold: 30,
+});
+
+/** The lasting probes of a Redis container without TLS, by their field names. */
 export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
   const tcpSocket = { port };
   return {
-    // This probe succeeds when the server listens, which is before the server loads its data. It allows ten minutes,
-    // because an image can have a slow entrypoint.
-    startupProbe: { tcpSocket, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 },
     readinessProbe: { tcpSocket, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
     // This probe fails only after a minute, on purpose. Sentinel replaces a stalled master much sooner than a restart
     // would. A restart of a server that is forking or loading only costs time.
@@ -23,7 +34,7 @@ export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
 }
 
 /**
- * Adds the probes that the user has not set. Without TLS the probes only open a connection. A PING by `exec` would
+ * Adds the probes that the user has not set. Without TLS the lasting ones only open a connection. A PING by `exec` would
  * start a process each time, and need the password. It would also fail for the replies LOADING and MASTERDOWN, which
  * are normal. The readiness gate, not a probe, shows whether the data is in sync.
  */
@@ -34,7 +45,7 @@ export function injectProbes({ target, settings }: PodView, patch: Patch, warnin
     injectTlsProbes(object, index, settings.port, patch, warnings);
     return;
   }
-  for (const [name, probe] of Object.entries(tcpProbes(settings.port))) {
+  for (const [name, probe] of Object.entries({ startupProbe: startupProbe(settings.port), ...tcpProbes(settings.port) })) {
     if ((field(object, name) ?? null) === null) patch.set(["spec", "containers", index], object, name, probe);
   }
 }
@@ -69,7 +80,7 @@ export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJ
  */
 function injectTlsProbes(object: JsonObject, index: number, port: number, patch: Patch, warnings: string[]): void {
   const wanted: Readonly<Record<string, Json>> = {
-    startupProbe: { ...aliveProbe(port), periodSeconds: 2, timeoutSeconds: 3, failureThreshold: 300 },
+    startupProbe: startupProbe(port),
     readinessProbe: { ...aliveProbe(port), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 3 },
   };
   for (const [name, probe] of Object.entries(wanted)) {
