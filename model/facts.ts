@@ -3,7 +3,6 @@
  * otherwise. `createdAt` is by the API server's clock.
  */
 
-import type { Reach } from "./status/unreached.ts";
 import type { CarriedRecord } from "./adoption/carried.ts";
 import type { Comparison, Workload } from "./adoption/comparison.ts";
 import type { UserServiceFacts } from "./adoption/services.ts";
@@ -15,6 +14,7 @@ import type { CopyLoad, ServerMemory, Tuning } from "./servers/full-syncs.ts";
 import type { GuardReport } from "./servers/guard.ts";
 import type { GroupSettings } from "./settings/settings.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
+import type { Reach } from "./status/unreached.ts";
 import type { SecretUsers, UsersFact, UsersProblem } from "./users/acl-users.ts";
 import type { UserRecord } from "./users/user-record.ts";
 import type { JoinedClaims } from "./volumes/joined-claims.ts";

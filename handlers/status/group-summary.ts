@@ -3,7 +3,6 @@
  * policies to find the master and the needed majority. Pure.
  */
 
-import { unreachedMaster } from "./unreached.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
@@ -17,6 +16,7 @@ import { type FoundMaster, findMaster } from "../policies/find-master.ts";
 import { intendedOf, servingPlainPod } from "./intended.ts";
 import { lagOf } from "./member-status.ts";
 import { passingOf, waitingForReplicas } from "./passing.ts";
+import { unreachedMaster } from "./unreached.ts";
 import { writesOf } from "./writes.ts";
 
 /** The parts of a group's view that its status needs. */

@@ -1,5 +1,5 @@
 /** Converts a pod of the API server into a fact. Pure. */
-import { reachOf } from "./reach.ts";
+
 import type { Container, ContainerStatus, Pod } from "../../kube/types.ts";
 import { word } from "../../model/archive/archiver.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -22,6 +22,7 @@ import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import { kubeletWords } from "./kubelet-words.ts";
 import { lastError } from "./last-error.ts";
 import { admittedSettings, groupOf, withFixedSettings } from "./pod-spec.ts";
+import { reachOf } from "./reach.ts";
 
 /**
  * Returns the fact about a member. Returns undefined if the pod is not injected, or its labels now name another group.

@@ -3,7 +3,6 @@
  * finds their outsiders: pods that run without redis-ha, and may have data that the group must copy.
  */
 
-import { reachOf } from "./reach.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
 import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
@@ -21,6 +20,7 @@ import { readWorkload } from "../lookups/workloads.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { firstSelector } from "../service/service-fact.ts";
 import { hasNoSandbox } from "./address-state.ts";
+import { reachOf } from "./reach.ts";
 import { serverMemory } from "./server-memory.ts";
 
 type Labels = Readonly<Record<string, string>>;

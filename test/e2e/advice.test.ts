@@ -1,6 +1,5 @@
 /** Follows the advice of `doctor` (test/advice/README.md). Pieces that change the pod template share one roll-out. */
 import { readFileSync } from "node:fs";
-import { blocksOf } from "../guides/blocks.ts";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, MARK } from "../../model/names.ts";
@@ -9,6 +8,7 @@ import { IN_GROUP } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
 import { doctor, untilAdvised, untilPassed, untilPrinted } from "../advice/printed.ts";
 import { LONG, withCache } from "../advice/rows.ts";
+import { blocksOf } from "../guides/blocks.ts";
 import { test } from "./lib/scenario.ts";
 
 test.concurrent("a careless Deployment becomes a sound one", LONG, async ({ k8s }) => {

@@ -1,12 +1,13 @@
 /** `redis-ha doctor` reports a network setup with which redis-ha was not tested, such as IPVS or Cilium. */
-import { trim } from "../../../kube/limits/trim.ts";
-import { meshOf } from "../../../model/workloads/mesh.ts";
+
 import { expect, test } from "vitest";
 import { examine } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
 import type { Kube, KubeRequest } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
+import { trim } from "../../../kube/limits/trim.ts";
+import { meshOf } from "../../../model/workloads/mesh.ts";
 import { healthy, redis } from "./doctor-facts.ts";
 
 /** A cluster with these ConfigMaps in kube-system. Each other request fails with `status`. */

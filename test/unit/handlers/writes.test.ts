@@ -1,8 +1,8 @@
 /** From a server's INFO to the answer "does this group take writes?", in the status, on the page and in the metrics. */
-import { states } from "../../../cli/doctor/group-checks.ts";
-import { healthy } from "../cli/doctor-facts.ts";
+
 import { Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
+import { states } from "../../../cli/doctor/group-checks.ts";
 import { printedGroup } from "../../../cli/status/read.ts";
 import { renderGroup, renderList } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
@@ -16,6 +16,7 @@ import { refusalOf } from "../../../model/status/writes.ts";
 import { verdictOf } from "../../../page/model/verdict.ts";
 import { ADOPTION, FULL, type Info, type Round, STOPPED, viewAfter } from "../../monitoring/views.ts";
 import { START } from "../../scenarios/words.ts";
+import { healthy } from "../cli/doctor-facts.ts";
 
 const printed = (view: GroupView): ReturnType<typeof printedGroup> =>
   printedGroup(groupStatus(view), { pods: [], services: [] }, START);

@@ -1,9 +1,10 @@
 /** Tests the warnings about a container that expects a master at its start, or that saves outside its volume. */
-import { codeThatNeedsMaster } from "../../../webhook/pod/start-code.ts";
+
 import { expect, test } from "vitest";
 import { ANNOTATION } from "../../../model/names.ts";
 import { WARNING_LENGTH } from "../../../webhook/config.ts";
 import { asObject, type JsonObject } from "../../../webhook/json.ts";
+import { codeThatNeedsMaster } from "../../../webhook/pod/start-code.ts";
 import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { type Cell, plainWorkload } from "../../adoption-table.ts";
 import { contextAt } from "./support.ts";
