@@ -17,6 +17,8 @@ export interface Application {
   readonly images: readonly [string, string];
   readonly deployedBy: "kubectl" | "Argo CD";
   readonly hasVolumes: boolean;
+  /** set if its client uses a headless name. A cluster IP never changes, so a cache would show nothing */
+  readonly hasDnsCache?: true;
   /** set if it is always full */
   readonly maxmemory?: number;
   readonly tls?: { readonly secret: string; names(namespace: string): string[] };
@@ -114,7 +116,9 @@ const TLS_ARGS = [
   ...["--tls-cert-file", "/tls/tls.crt", "--tls-key-file", "/tls/tls.key", "--tls-ca-cert-file", "/tls/ca.crt"],
 ];
 const usersWith = (password) =>
-  ["requirepass for-the-admin", `user app on >${password} ~* +@all -@admin`, "user reports on >to-read ~* +@read", ""].join("\n");
+  ["requirepass for-the-admin", `user app on >${password} ~* &* +@all -@admin`, "user reports on >to-read ~* +@read", ""].join(
+    "\n",
+  );
 const podName = (namespace) => `sessions-0.sessions-headless.${namespace}.svc`;
 
 /** It has Valkey's default save points. Its client knows it by the pod's name. */
@@ -124,6 +128,7 @@ export const SESSIONS: Application = {
   images: ["docker.io/valkey/valkey:9.1.0", "docker.io/valkey/valkey:9"],
   deployedBy: "kubectl",
   hasVolumes: true,
+  hasDnsCache: true,
   tls: { secret: "sessions-tls", names: (namespace) => [`sessions.${namespace}.svc`, podName(namespace)] },
   login: (namespace) => ({ host: podName(namespace), username: "app" }),
   objects: ({ image, password }) => [

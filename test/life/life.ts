@@ -64,7 +64,8 @@ export class Life {
 
   startClient(): void {
     const { namespace, folder } = this;
-    this.client = startClient(this.application.name, this.login, { cluster: this.world.cluster, namespace, folder });
+    const { name, hasDnsCache } = this.application;
+    this.client = startClient(name, this.login, { cluster: this.world.cluster, namespace, folder, hasDnsCache });
   }
 
   async until<T>(what: string, check: () => Promise<T>, withinMs = STEP_MS): Promise<T> {

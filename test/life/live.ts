@@ -19,6 +19,7 @@ async function liveThrough(life: Life, step: Step): Promise<{ cell: string; prob
   await life.untilRolledOut();
   if (life.replicas === 0) return { cell: "stopped", problems: await problemsOf(life) };
   await life.client.call("untilWorking");
+  await life.client.call("untilHeard");
   const problems = step.isOtherRelease ? [] : await problemsOf(life);
   const { checked, excused, lost } = await life.client.call("compare", mayLose);
   if (lost.length > 0) problems.push(`${lost.length} of ${checked} acknowledged writes are lost: ${lost[0]} to ${lost.at(-1)}`);

@@ -6,7 +6,9 @@ import { nodeCommand } from "../../scripts/cluster/cluster.ts";
 import { withClusterDns } from "../../scripts/driver/cluster-dns.ts";
 import type { Login } from "./client/libraries.ts";
 import type { Calls } from "./client/main.ts";
+import { startDnsCache } from "./dns-cache.ts";
 
+const NODE = "node-1";
 const ANSWER_MS = 180_000;
 
 export interface RunningClient {
@@ -14,9 +16,11 @@ export interface RunningClient {
   stop(): void;
 }
 
-export function startClient(application: string, login: Login, { cluster, namespace, folder }): RunningClient {
+export function startClient(application: string, login: Login, { cluster, namespace, folder, hasDnsCache }): RunningClient {
+  const dnsCache = hasDnsCache ? startDnsCache(cluster, NODE) : undefined;
+  const withDns = withClusterDns(namespace, folder, dnsCache?.address);
   const main = [process.execPath, join(import.meta.dirname, "client/main.ts"), application, JSON.stringify(login)];
-  const [program = "", ...words] = nodeCommand("node-1", [...withClusterDns(namespace, folder), ...main], { name: cluster });
+  const [program = "", ...words] = nodeCommand(NODE, [...withDns, ...main], { name: cluster });
   const child = spawn(program, words, { stdio: ["ignore", "inherit", "inherit", "ipc"], serialization: "advanced" });
   const answers = new EventEmitter();
   child.on("message", (answer: { id: string }) => answers.emit(answer.id, answer));
@@ -30,6 +34,9 @@ export function startClient(application: string, login: Login, { cluster, namesp
       if (error !== undefined) throw new Error(error);
       return result;
     },
-    stop: () => void child.kill(),
+    stop: () => {
+      child.kill();
+      dnsCache?.stop();
+    },
   };
 }

@@ -5,12 +5,13 @@ import { build } from "../clients/programs.ts";
 import { downloadArgoCd } from "../e2e/lib/argo-cd.ts";
 import { emptyCluster, type OwnCluster } from "../install/lib/own-cluster.ts";
 import { CACHE, QUEUE, SESSIONS } from "./applications.ts";
+import { installDnsCache } from "./dns-cache.ts";
 import { live } from "./live.ts";
 import { NODES, YEAR } from "./steps.ts";
 
 const APPLICATIONS = [CACHE, QUEUE, SESSIONS];
 
-await Promise.all([downloadArgoCd(), build("node-redis")]);
+await Promise.all([downloadArgoCd(), installDnsCache(), build("node-redis")]);
 
 let cluster: OwnCluster;
 

@@ -15,9 +15,19 @@ export interface Connection {
   close(): void;
 }
 
-export function ioredis({ ca, ...login }: Login): Connection {
-  const client = new Redis({ ...login, ...(ca === undefined ? {} : { tls: { ca } }) });
-  client.on("error", () => undefined);
+function ioredisClient({ ca, ...login }: Login): Redis {
+  return new Redis({ ...login, ...(ca === undefined ? {} : { tls: { ca } }) }).on("error", () => undefined);
+}
+
+export function subscribe(login: Login, channel: string): { nextMessage(): Promise<unknown>; close(): void } {
+  const client = ioredisClient(login);
+  // ioredis subscribes again by itself only once it has succeeded.
+  client.on("ready", () => client.subscribe(channel).catch(() => undefined));
+  return { nextMessage: () => new Promise((heard) => client.once("message", heard)), close: () => client.disconnect() };
+}
+
+export function ioredis(login: Login): Connection {
+  const client = ioredisClient(login);
   return { send: async (command, ...args) => await client.call(command, ...args), close: () => client.disconnect() };
 }
 

@@ -2,7 +2,7 @@
 import { argv } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Ledger, type Period } from "./ledger.ts";
-import type { Login } from "./libraries.ts";
+import { type Login, subscribe } from "./libraries.ts";
 import { WORK } from "./work.ts";
 
 const PAUSE_MS = 100;
@@ -35,11 +35,13 @@ function deploy(login: Login) {
     await sleep(PAUSE_MS);
   });
   if (work.workerTurn !== undefined) repeat(work.workerTurn);
+  const subscriber = work.channel === undefined ? undefined : subscribe(login, work.channel);
   const stop = () => {
     isStopped = true;
     for (const close of closers) close();
+    subscriber?.close();
   };
-  return { redis, stop };
+  return { redis, login, subscriber, stop };
 }
 
 let deployed = deploy(JSON.parse(argv[3] ?? ""));
@@ -53,6 +55,13 @@ const CALLS = {
   untilWorking: async () => {
     ledger.inARow = 0;
     while (ledger.inARow < WORKS_AFTER_REQUESTS) await sleep(PAUSE_MS);
+  },
+  /** An old subscriber also hears a publisher with which it has stayed at a former master. A new one does not. */
+  untilHeard: async () => {
+    if (work.channel === undefined) return;
+    const newcomer = subscribe(deployed.login, work.channel);
+    await Promise.all([newcomer.nextMessage(), deployed.subscriber?.nextMessage()]);
+    newcomer.close();
   },
   send: async (...words: string[]) => await deployed.redis.send(...words),
   takeNoticed: () => ledger.takeNoticed(),

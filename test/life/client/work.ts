@@ -9,6 +9,8 @@ export interface Work {
   request(redis: Connection, number: number): Promise<void>;
   /** One turn of a worker that has a connection of its own. */
   workerTurn?(redis: Connection): Promise<void>;
+  /** Set if that worker publishes there. The application then subscribes too. */
+  readonly channel?: string;
   /** Returns a function that says whether the data shows an acknowledged write. */
   readData(redis: Connection): Promise<(write: string) => boolean>;
 }
@@ -72,6 +74,7 @@ function queue(ledger: Ledger): Work {
 }
 
 const LOGOUT = { every: 2, afterRequests: 100 };
+const NEWS = { channel: "news", everyMs: 200 };
 
 function sessions(ledger: Ledger): Work {
   const loggingOut = new Set<string>();
@@ -85,6 +88,12 @@ function sessions(ledger: Ledger): Work {
       loggingOut.add(ending);
       await redis.send("DEL", ending);
       ledger.acknowledged(`logout ${ending}`);
+    },
+    channel: NEWS.channel,
+    // A replica accepts PUBLISH, so this connection gets no error at a former master.
+    workerTurn: async (redis) => {
+      await redis.send("PUBLISH", NEWS.channel, "hello");
+      await sleep(NEWS.everyMs);
     },
     readData: async (redis) => {
       const keys = new Set((await redis.send("KEYS", "session:*")) as string[]);
