@@ -24,7 +24,7 @@ import { refusedPods } from "./refused-pods.ts";
 import { cpu, memory } from "./resource-advice.ts";
 import { budgets, imageTags, ownPasswords, sizes, startCode, volumes, writeSettings } from "./risks.ts";
 import { runTimeChanges, runTimeMaxmemory } from "./run-time-check.ts";
-import { clientServices } from "./service-check.ts";
+import { clientServices, headlessServices } from "./service-check.ts";
 import { survival } from "./survival-check.ts";
 import { groupCertificates, tlsSecretsOf } from "./tls-secrets.ts";
 
@@ -146,7 +146,7 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
   {
     name: "services",
     passed: "each Service of a group leads where it should",
-    checks: [selectors, exposure, clientServices],
+    checks: [selectors, exposure, clientServices, headlessServices],
     isKnown: ({ services }) => services.length > 0,
   },
   {

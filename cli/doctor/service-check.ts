@@ -1,8 +1,11 @@
-/** This check of `redis-ha doctor` finds user-created Services that can send clients to replicas. Pure. */
+/** These checks of `redis-ha doctor` find user-created Services that can send clients to replicas. Pure. */
 
 import { keepsAllPods } from "../../handlers/owned/existing-service.ts";
+import { followsMaster } from "../../handlers/service/service-fact.ts";
+import { userServices } from "../../handlers/service/user-service.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
+import { headlessNames } from "../../model/adoption/services.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
 import { type Check, type Facts, finding } from "./findings.ts";
@@ -47,6 +50,23 @@ export function exposingServices({ services }: Facts, { namespace, redis }: Grou
     .filter(reachesRedis)
     .map(({ metadata, spec }) => `${metadata?.name} (${spec?.type})`);
 }
+
+/** Only a hint, because nothing shows by which name a client has connected. */
+export const headlessServices: Check = (facts) =>
+  groupsOf(facts).flatMap(({ name, namespace, cluster }) => {
+    const ofGroup = facts.services.filter(
+      ({ metadata }) => metadata?.namespace === namespace && metadata.labels?.[LABEL.cluster] === cluster,
+    );
+    const names = headlessNames(userServices(ofGroup));
+    if (names.length === 0) return [];
+    const withClusterIp = ofGroup.filter(
+      ({ spec }) => spec?.clusterIP !== "None" && spec?.selector?.[LABEL.instance] !== undefined,
+    );
+    // A Service that only follows may be for another port.
+    const prompt = (withClusterIp.find((service) => !followsMaster(service)) ?? withClusterIp[0])?.metadata?.name;
+    const message = `clients that reach ${name} as ${names.join(" or ")} find a new master only when their DNS cache expires, often after 30 s`;
+    return [finding("hint", "services", message, ADVICE.useClusterIp(prompt))];
+  });
 
 /** Whether the selector has labels of redis-ha, as in the Services that redis-ha makes. */
 const usesOurLabels = ({ spec }: Service): boolean =>

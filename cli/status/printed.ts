@@ -117,6 +117,8 @@ export interface PrintedGroup {
   readonly otherServices?: readonly string[];
   /** address for clients outside the cluster; undefined if the group is not exposed */
   readonly outside: string | undefined;
+  /** the DNS names of headless Services that lead to the master; read only for a single group */
+  readonly headlessNames?: readonly string[] | undefined;
   /** the pods that the master Service selects */
   readonly leadsTo: readonly string[];
   /** pending requests on the Service, such as `handover=any` */

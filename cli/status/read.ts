@@ -1,9 +1,11 @@
 /** Reads the status of groups: from the handlers, or from Kubernetes if the handlers have no status. */
 
+import { userServices } from "../../handlers/service/user-service.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
+import { headlessNames } from "../../model/adoption/services.ts";
 import { LABEL } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
 import { isJobPod } from "../../model/workloads/job-pods.ts";
@@ -69,6 +71,7 @@ async function withOtherServices({ kube }: Target, group: PrintedGroup): Promise
   return {
     ...group,
     otherServices: [...selected.keys()].filter((name) => name !== group.service && selected.get(name) === master),
+    headlessNames: headlessNames(userServices(services)),
   };
 }
 

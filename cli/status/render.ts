@@ -123,6 +123,9 @@ function masterLines(group: PrintedGroup, now: number): string[] {
   const route = [
     `  master   ${group.master ?? unconfirmedMaster(group)}${group.master === undefined ? "" : since}`,
     `  Service  ${group.service === "" ? "none yet" : `${group.service} → ${leads}${others}`}`,
+    ...(group.headlessNames?.length
+      ? [`  headless ${listed(group.headlessNames)}: their clients follow when DNS caches expire`]
+      : []),
   ];
   return [
     ...(group.master === undefined && group.intended !== undefined ? [] : route),

@@ -69,3 +69,10 @@ export interface ReturnServiceAction {
   readonly service: UserService;
   readonly message: string;
 }
+
+/** The DNS names of the headless Services that lead to the master, and of the pod in them. */
+export function headlessNames(services: readonly UserService[] = []): string[] {
+  return services
+    .filter(({ isHeadless, role }) => isHeadless && role !== undefined)
+    .flatMap(({ name, podHostname }) => (podHostname === undefined ? [name] : [name, `${podHostname}.${name}`]));
+}

@@ -32,6 +32,11 @@ export const ON_SERVICES = {
   writeThroughService: change(
     (service: string) => `write from a Job or from the application instead, through Service ${service}`,
   ),
+  useClusterIp: change((service: string | undefined) =>
+    service === undefined
+      ? `name a Service with a cluster IP in ${ANNOTATION.masterService}, and let them connect to it`
+      : `let them connect to Service ${service}, which follows the master at once`,
+  ),
   restartApplication: change(() => "restart the application, so that it loads its scripts"),
   connectAnew: change((service: string) => `let them connect anew, to Service ${service}`),
 };

@@ -21,6 +21,7 @@ export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   bringNodeBack: BY_PROVIDER,
   setClientTimeouts: OF_USER,
   connectAnew: OF_USER,
+  useClusterIp: OF_USER,
   restartApplication: OF_USER,
   writeThroughService: OF_USER,
   findSelectorWriter: OF_USER,

@@ -42,6 +42,11 @@ forChosen(test.concurrent, RUNS, ({ isLong }) => !isLong || isFullRun())(
     await clients.writeAfter("the first hand-over");
     if (isLong) await changeMasterThreeWays(where, plain, clients, 3);
 
+    const printed = async (command) => (await commandLine(ownCluster()).run(command, `${space.namespace}/cache`)).stdout;
+    const [status, doctor] = await Promise.all([printed("status"), printed("doctor")]);
+    expect(status).toMatch(/headless cache-pods.* cache-0\.cache-pods:/);
+    expect(doctor.replaceAll(/\s+/g, " ")).toContain("Service redis, which follows the master at once");
+
     // As `helm upgrade --force` does, this removes all that redis-ha has written.
     const asInManifest = [
       { op: "remove", path: "/metadata/labels" },

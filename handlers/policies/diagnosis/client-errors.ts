@@ -21,8 +21,9 @@ export const clientErrors: Policy = (context): Step => {
   const errors = countErrors(context);
   const candidates = ifRead(facts.serviceCandidates);
   const notices: Notice[] = [];
-  if (goesOn(errors.readOnly) && candidates !== undefined)
-    notices.push({ reason: REASON.WritesAtReplica, message: strayWritesMessage(facts, candidates.services) });
+  // The warning waits for the names of the Services, but not for ever.
+  if (goesOn(errors.readOnly, candidates === undefined ? NAMES.settleMs : NAMES.strayForMs))
+    notices.push({ reason: REASON.WritesAtReplica, message: strayWritesMessage(facts, candidates?.services ?? []) });
   if (goesOn(errors.noScript, NAMES.noScriptForMs)) {
     const cause = "clients go on calling Lua scripts that the master lacks, get NOSCRIPT, and do not load them again";
     notices.push({ reason: REASON.ScriptsMissing, message: withHelp(cause, ADVICE.restartApplication().text) });

@@ -2,6 +2,7 @@
  * Disconnects the clients that are at a replica by mistake, so that they resolve their name and connect again. Many libraries do
  * that only when their connection closes, and some cause no error there: a replica accepts PUBLISH (docs/design/routing.md).
  */
+import { headlessNames } from "../../../model/adoption/services.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import type { DisconnectAction } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -53,7 +54,7 @@ function timesForAll({ facts, memory }: Context, routedAt: number, refusedAt: nu
   const reason = facts.masterService?.record?.reason;
   // Each other change of master disconnects by itself, as soon as kube-proxy has followed.
   const uncutAt = reason === REASON.Restored || reason === REASON.RestoreFailed ? Math.max(routedAt, narrowedAt) : narrowedAt;
-  const hasHeadlessName = facts.userServices?.some(({ isHeadless, role }) => isHeadless && role !== undefined) === true;
+  const hasHeadlessName = headlessNames(facts.userServices).length > 0;
   const afterCaches = NAMES.cachesExpiredMs.map((ms) => Math.max(routedAt, narrowedAt) + ms);
   const hasRefusedAround = (at: number): boolean => Math.abs(at - refusedAt) < NAMES.strayForMs;
   return [uncutAt + ROUTING.waitMs, ...afterCaches.filter((at) => hasHeadlessName || hasRefusedAround(at))];

@@ -91,6 +91,20 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     /Service shop\/shop-redis selects Redis pods of shop\/cache/,
     /annotate service shop-redis redis-ha.io\/leads-to=master/,
   ],
+  [
+    "a headless Service that follows the master",
+    () => {
+      const ofGroup = { namespace: "shop", labels: { "redis-ha.io/cluster": "cache" } };
+      const annotations = { "redis-ha.io/follows-master": "true", "redis-ha.io/pod-hostname": "cache-0" };
+      const selector = { "redis-ha.io/cluster": "cache", "redis-ha.io/instance": "i" };
+      const headless = { metadata: { ...ofGroup, name: "pods", annotations }, spec: { selector, clusterIP: "None" } };
+      return { services: [headless, { metadata: { ...ofGroup, name: "cache-master" }, spec: { selector } }] };
+    },
+    "hint",
+    "services",
+    /as pods or cache-0.pods find a new master only when their DNS cache expires/,
+    /Service cache-master, which follows the master at once/,
+  ],
   ["no webhook", () => ({ webhook: MISSING }), "broken", "webhook", /no MutatingWebhookConfiguration/, /redis-ha install/],
   ["no caBundle", () => ({ webhook: webhook("") }), "broken", "webhook", /has no caBundle/, /logs/],
   ["a CA that has expired", () => ({ webhook: webhook(bundles.old) }), "broken", "webhook", /has expired/, /rollout restart/],
