@@ -33,7 +33,7 @@ test.for([
   const context = contextOf(facts, { lostAt: facts.at - 20_000, master: { offset } });
   const [lost, best] = [{ ip: "10.0.0.1", port: 6379 }, redisUp(facts)[0]];
   expect(votesNeeded(context, lost, best)).toBe(votes);
-  expect(tooFewVoters(context, "", lost, best).notices?.[0]?.message.includes("PVC data-a")).toBe(votes > 1);
+  expect(tooFewVoters(context, "", lost, best, votes).notices?.[0]?.message.includes("PVC data-a")).toBe(votes > 1);
 });
 
 const APART = "didn't match pod anti-affinity rules";

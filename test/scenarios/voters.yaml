@@ -91,3 +91,13 @@ a StatefulSet keeps a pod whose start is refused:
       plan: []
       says: [StartRefused]
       because: [delete pod c]
+
+too few sentinels are left to declare the master down, and the only replica is stale:
+  rounds:
+    - redis: { a: timeout, b: replica a 900 down=600s }
+      sentinels: { a: timeout, b: a 7 s_down }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 15s
+      plan: []
+      because: [delete pod a --force, promote=b]

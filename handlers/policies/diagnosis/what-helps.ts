@@ -4,6 +4,7 @@ import { adviceForWords } from "../../../model/advice/by-words.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { workloadIn } from "../../../model/advice/kubectl.ts";
 import type { PodFact } from "../../../model/facts.ts";
+import { missedAnswer } from "../../../model/members.ts";
 import { INJECTED } from "../../../model/names.ts";
 import { EXPORTER } from "../../../model/settings/exporter.ts";
 import type { Obstacle } from "../../../model/status/causes.ts";
@@ -43,7 +44,9 @@ const ONE_POD_PER_NODE = /anti-affinity|free ports/;
 /** Adds to a text about a pod that does not start what else its rollout needs to go on. */
 export function withRolloutHelp(text: string, { facts, found }: Context, pod: PodFact): string {
   const { namespace } = facts.group;
-  const hasOtherMaster = found.kind === "confirmed" && found.member.pod.uid !== pod.uid;
+  // One missed answer must not change the message, or it would be reported anew.
+  const hasMaster = found.kind === "confirmed" || (found.kind === "named" && missedAnswer(found.member?.redis));
+  const hasOtherMaster = hasMaster && facts.masterService?.record?.uid !== pod.uid;
   const plus = (more: string): string => `${text.replace(/\.$/, "")}. ${more}`;
   // Without a master, a server that has run may have the only data.
   if (pod.ofStatefulSet === true)

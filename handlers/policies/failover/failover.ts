@@ -58,7 +58,7 @@ export const failover: Policy = (context): Step => {
   if (!facts.leading) return { actions: [], state: "masterless" };
   if (chosen === undefined) return waitForLastHistory(facts, found.member); // or `recover` decides
   const votes = votesNeeded(context, found.address, chosen);
-  if (watching.length < votes) return tooFewVoters(context, unavailable(found, why), found.address, chosen);
+  if (watching.length < votes) return tooFewVoters(context, unavailable(found, why), found.address, chosen, votes);
   if (mustAwaitElection(context))
     return waitingForFailover(REASON.WaitingForSentinel, "a sentinel runs an election. redis-ha waits for its result");
   if (facts.at < memory.promoteNotBefore) {
@@ -200,16 +200,19 @@ function mayServe(member: MemberFact | undefined): boolean {
   return redis !== undefined && (redis.role === "master" || redis.loading);
 }
 
-function unproven(context: Context, member: MemberFact | undefined, lost: Address, best: RedisMember | undefined): Step {
+function unproven(context: Context, member: MemberFact | undefined, lost: Address, chosen: RedisMember | undefined): Step {
   const { facts, memory } = context;
   // The policy `resume` has said why this master waits.
   if (resignedMaster(context) !== undefined) return NOTHING;
   // Do not report a short silence: a reconnect may still succeed.
   if (lostForMs(facts, memory.lostAt) < FAILOVER.reportMs) return { actions: [], state: "masterless" };
   const problem = `master ${member === undefined ? lost.ip : nameOf(member)} does not answer, but may still run`;
-  const lacksVotes = votingSentinels(facts, lost).length < majority(facts);
+  const needed = Math.max(majority(facts), facts.settings.quorum ?? 0);
+  const lacksVotes = votingSentinels(facts, lost).length < needed;
+  // A person may also choose a server that no failover would take.
+  const best = chosen ?? (mayServe(member) ? undefined : rank(facts, redisUp(facts), true)[0]);
   if (lacksVotes && best !== undefined && lostForMs(facts, memory.lostAt) >= FAILOVER.missingVotersMs)
-    return tooFewVoters(context, problem, lost, best);
+    return tooFewVoters(context, problem, lost, best, needed);
   const message = `${problem}. redis-ha waits until Sentinel declares it down`;
   return { actions: [], notices: [{ reason: REASON.WaitingForSentinel, message }], state: "masterless" };
 }

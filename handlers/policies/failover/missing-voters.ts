@@ -46,12 +46,12 @@ function volumeAheadOf({ facts, memory }: Context, best: RedisMember): string | 
  * election, so none is sent. Meanwhile the policy `sentinels` makes new sentinels monitor the master, which lets them
  * vote.
  */
-export function tooFewVoters(context: Context, problem: string, lost: Address, best: RedisMember): Step {
+export function tooFewVoters(context: Context, problem: string, lost: Address, best: RedisMember, needed: number): Step {
   const { facts } = context;
   const volume = volumeAheadOf(context, best);
   const sentences = [
     problem,
-    `A failover needs the votes of ${majority(facts)} sentinels, and only ${votingSentinels(facts, lost).length} can vote`,
+    `A failover needs the votes of ${needed} sentinels, and only ${votingSentinels(facts, lost).length} can vote`,
     volume === undefined
       ? "Start the missing sentinels"
       : `PVC ${volume} may have newer writes. To keep them, scale to 0, and then to the former size`,
