@@ -152,6 +152,12 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     changes: [change("handlers/policies/recovery/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
   },
   {
+    name: "a backup counts as the files of a replica",
+    law: "data that was put back is not overwritten",
+    plan: "backup-is-copied-into-emptied-group.json",
+    changes: [change("handlers/policies/recovery/outage.ts", "bestPutBack(facts) ?? freshest", "freshest")],
+  },
+  {
     name: "a group has all pods of its namespace",
     law: "a group acts only on its own pods",
     needs: "second group",

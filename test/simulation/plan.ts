@@ -8,6 +8,7 @@ import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
 import { drawLastingSituation } from "./lasting-situations.ts";
 import { drawLifeSituation } from "./life-situations.ts";
+import { drawStop, type Stop } from "./put-back.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawHelloRefusal, type HelloRefusal } from "./servers/refusing-sentinels.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
@@ -23,6 +24,8 @@ export interface Plan {
   readonly early?: readonly Fault[];
   /** absent: the sentinels accept the hello message of redis-ha */
   readonly refusal?: HelloRefusal;
+  /** absent: the group is not stopped at the end of the run */
+  readonly stop?: Stop;
 }
 
 /** All guards are armed this many ms after the group becomes healthy. Only an armed guard pauses a cut-off master. */
@@ -38,7 +41,9 @@ const JOINED_MS = 12_000;
  */
 export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
-  const plan = { ...(drawLasting(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
+  const drawn = { ...(drawLasting(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
+  const stop = drawStop(seed, drawn.shape);
+  const plan = { ...drawn, ...(stop && { stop }) };
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
 }
 

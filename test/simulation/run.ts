@@ -8,6 +8,7 @@ import { SERVICE, SimGroup } from "./group.ts";
 import { unwell } from "./health.ts";
 import { Laws } from "./laws.ts";
 import type { Plan } from "./plan.ts";
+import { stopAndStart } from "./put-back.ts";
 import { connectThrough } from "./servers/ioredis.ts";
 import type { RedisServer } from "./servers/redis.ts";
 import { refuseHellos } from "./servers/refusing-sentinels.ts";
@@ -213,7 +214,8 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   world.log("GROUP", `is well again; ${written.size} writes acknowledged, ${lost} lost`);
   const missing = laws.data.comparedWithPlainRedis(all, master.head);
   if (missing !== undefined) return verdict("INV4", missing, lost, passedOver);
-  return wrong.length > 0
-    ? verdict("INV2", `${wrong.length} of ${lost} lost writes need not have been: ${wrong[0]}`, lost, passedOver)
-    : verdict("", "", lost, passedOver);
+  if (wrong.length > 0)
+    return verdict("INV2", `${wrong.length} of ${lost} lost writes need not have been: ${wrong[0]}`, lost, passedOver);
+  const overwritten = await stopAndStart(group, plan.stop);
+  return overwritten === undefined ? verdict("", "", lost, passedOver) : verdict("INV5", overwritten, lost, passedOver);
 }

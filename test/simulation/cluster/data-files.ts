@@ -5,12 +5,14 @@ import type { Disk } from "../servers/data.ts";
 const LATER_MS = 1000;
 
 /** The fields of the boot report (model/servers/boot-report.ts) about the files. Their newest time is that of the data that is loaded. */
-export function describeFiles({ kind, modifiedAt }: Disk): string {
+export function describeFiles({ kind, modifiedAt, origin }: Disk): string {
   const rdbAt = kind === "rdb" ? modifiedAt : 0;
   const aofAt = kind === "aof" ? modifiedAt : 0;
   // The model does not write the empty file that a server creates at its first start.
   const used = aofAt > 0 ? " aof-used=yes" : "";
-  return `rdb=${Math.floor(rdbAt)}:1 aof=${Math.floor(aofAt)}:1 aof-on=${kind === "aof" ? "yes" : "no"}${used}`;
+  const savedAt = Math.floor(modifiedAt);
+  const found = savedAt > 0 ? ` origin=${origin ?? `saved:${savedAt}:${savedAt}`}` : "";
+  return `rdb=${Math.floor(rdbAt)}:1 aof=${Math.floor(aofAt)}:1 aof-on=${kind === "aof" ? "yes" : "no"}${used}${found}`;
 }
 
 /** Models choose_data and snapshot_to_aof: a newer snapshot becomes the base of the append-only file. */

@@ -84,6 +84,8 @@ export interface Disk {
   replid: string;
   /** the time of the last append, or at which the snapshot began, in ms since 1970; 0 if there is no file yet */
   modifiedAt: number;
+  /** of data that was put back: the field `origin` of the boot report */
+  origin?: string;
   /** beside an append-only file: the snapshot that the server last received from a master */
   copy?: { readonly head: Entry; readonly beganAt: number } | undefined;
 }

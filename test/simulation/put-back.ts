@@ -1,0 +1,127 @@
+/**
+ * Stops a group after its faults, puts data back on a volume, and starts it. Checks the invariant INV5 (test/README.md): that
+ * data is served, or is still on its volume while the group asks. If nothing is put back, the group serves its own data.
+ */
+import { REQUEST } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
+import { NAMESPACE } from "./cluster/controllers.ts";
+import type { SimPod } from "./cluster/pod.ts";
+import { SERVICE, type SimGroup } from "./group.ts";
+import { unwell } from "./health.ts";
+import { append, type Disk, EMPTY, type Entry, keysOf, writesOf } from "./servers/data.ts";
+import { ServiceFaults } from "./service-faults.ts";
+import type { Shape } from "./shape.ts";
+import { Random } from "./world/random.ts";
+import { START_TIME_MS } from "./world/world.ts";
+
+export interface Stop {
+  /** a new PVC stands for a retained volume or a snapshot */
+  readonly way: "nothing is put back" | "copied files" | "new PVC";
+  readonly backup: "its own" | "another server's";
+  /** the pod whose volume gets the data */
+  readonly ordinal: number;
+  /** the clients delete all keys before the stop */
+  readonly isEmptied: boolean;
+  readonly deletesService: boolean;
+  /** which pods the user deletes before answering */
+  readonly restarts: "none" | "that pod" | "all";
+}
+
+const STEP_MS = 180_000;
+const WORK_MS = 3000;
+
+export function drawStop(seed: number, shape: Shape): Stop | undefined {
+  const random = new Random(seed, 47);
+  const hasLastingFiles = shape.stateful && shape.volume && shape.persistence !== "none";
+  // A large dataset may not fit into the memory or the grace period.
+  if (!hasLastingFiles || shape.size !== undefined || !random.chance(2 / 3)) return undefined;
+  // The model of the archive needs keys that only accumulate, and separate sentinels would outlast an uninstall.
+  const isPlainShape = shape.archive !== true && shape.apart !== true;
+  return {
+    way: random.pick(["nothing is put back", "copied files", "copied files", "new PVC"] as const),
+    backup: random.pick(["its own", "another server's"] as const),
+    ordinal: random.integer(0, shape.replicas - 1),
+    isEmptied: isPlainShape && random.chance(0.5),
+    deletesService: isPlainShape && random.chance(0.4),
+    restarts: random.pick(["none", "that pod", "all"] as const),
+  };
+}
+
+type Backup = Pick<Disk, "head" | "replid" | "modifiedAt">;
+
+function takeBackup({ running, world }: SimGroup, { backup }: Stop): Backup {
+  const master = running.find(({ isMaster }) => isMaster);
+  const modifiedAt = Math.floor(START_TIME_MS + world.now);
+  if (backup === "its own" && master !== undefined && master.head.keys > 0)
+    return { head: master.head, replid: master.replid, modifiedAt };
+  return { head: append(append(EMPTY, 0, "restored-1"), 0, "restored-2"), replid: "", modifiedAt };
+}
+
+function putBack({ api, world }: SimGroup, { name, disk }: SimPod, backup: Backup, { way }: Stop): void {
+  world.log(name, `gets ${backup.head.keys} keys on its volume, by ${way}`);
+  const placed = way === "new PVC" ? `saved:${backup.modifiedAt}` : `copied:${Math.floor(START_TIME_MS + world.now)}`;
+  Object.assign(disk, backup, { copy: undefined, origin: `${placed}:${backup.modifiedAt}` });
+  const claim = api.get("persistentvolumeclaims", NAMESPACE, `data-${name}`);
+  if (way !== "new PVC" || claim === undefined) return;
+  api.remove("persistentvolumeclaims", NAMESPACE, claim.metadata.name);
+  api.put("persistentvolumeclaims", { ...claim, metadata: { name: claim.metadata.name, namespace: NAMESPACE } });
+}
+
+const haveSameKeys = (a: Entry, b: Entry): boolean => keysOf(a).join() === keysOf(b).join();
+
+/** Returns what is wrong with the group's question. Otherwise runs the command that it has printed for this pod. */
+async function answer(group: SimGroup, { name, disk }: SimPod, backup: Backup, stop: Stop): Promise<string | undefined> {
+  const { world } = group;
+  const deleted = group.pods.filter((pod) => stop.restarts === "all" || (stop.restarts === "that pod" && pod.name === name));
+  for (const pod of deleted) pod.deleteGracefully();
+  const isOffered = (): boolean =>
+    group.halted?.startsWith(REASON.HaltedSourcesDiffer) === true && group.halted.includes(`${REQUEST.promote}=${name}`);
+  const isBack = (): boolean => deleted.every(({ gone }) => gone) && group.running.some((one) => one.disk === disk);
+  await world.run(world.now + STEP_MS, isBack);
+  // The Service may still show the question from before the restart.
+  await world.run(world.now + WORK_MS, () => false);
+  await world.run(world.now + STEP_MS, isOffered);
+  if (!haveSameKeys(disk.head, backup.head)) return `the data on the volume of ${name} was overwritten, and nobody had answered`;
+  if (!isOffered()) return `the group does not offer ${name}: ${group.halted ?? "it no longer asks"}`;
+  new ServiceFaults(group, () => undefined).annotate(REQUEST.promote, name);
+  return undefined;
+}
+
+/** Returns how the invariant is broken, or undefined if it holds. The group must be healthy. */
+export async function stopAndStart(group: SimGroup, stop: Stop | undefined): Promise<string | undefined> {
+  if (stop === undefined) return undefined;
+  const { world, writers, nodes, pods } = group;
+  const pod = pods[stop.ordinal % pods.length];
+  // The times of files and PVCs can be compared only if the clocks agree (docs/reference/recovery-rules.md).
+  const hosts = [...nodes, ...group.handlers.flatMap(({ proc }) => proc?.host ?? [])];
+  if (pod === undefined || hosts.some(({ clockOffset }) => clockOffset !== 0)) return undefined;
+  const until = (isReached: () => boolean, ms = STEP_MS) => world.run(world.now + ms, isReached);
+
+  const backup = takeBackup(group, stop);
+  if (stop.isEmptied) for (const writer of writers) writer.deleteShare = 1;
+  await until(() => false, WORK_MS);
+  const sizes = new Map(group.workloads.filter(({ part }) => part.redis).map((workload) => [workload, workload.replicas]));
+  const writtenBefore = writers.flatMap(({ acknowledged }) => [...acknowledged].filter(([, at]) => at > world.now - WORK_MS));
+  for (const workload of sizes.keys()) workload.scale(0);
+  await until(() => group.pods.length === 0);
+  if (stop.deletesService) group.api.remove("services", NAMESPACE, SERVICE);
+  await until(() => false, WORK_MS);
+  const isUntouched = stop.way === "nothing is put back";
+  if (!isUntouched) putBack(group, pod, backup, stop);
+
+  let served: Entry | undefined;
+  group.ledger.onPromotion = ({ head }) => {
+    served ??= head;
+  };
+  for (const [workload, replicas] of sizes) workload.scale(replicas);
+  await until(() => served !== undefined || group.halted !== undefined);
+  if (served === undefined && group.halted !== undefined) {
+    const wrong = isUntouched ? `nobody has touched a volume, but: ${group.halted}` : await answer(group, pod, backup, stop);
+    if (wrong !== undefined) return wrong;
+  }
+  await until(() => unwell(group) === undefined);
+  if (served === undefined || unwell(group) !== undefined) return `not well after the stop: ${unwell(group)}`;
+  const kept = writesOf(served);
+  const isRight = isUntouched ? writtenBefore.every(([write]) => kept.has(write)) : haveSameKeys(served, backup.head);
+  return isRight ? undefined : `the group has started with ${served.keys} keys, which a plain Redis would not have (${stop.way})`;
+}
