@@ -13,8 +13,11 @@ const GROUPS = binaries.flatMap((binary) =>
   ),
 );
 
-const chosen = forChosen(test.concurrent, GROUPS, ({ binary }) => isFullRun() || binary === binaries[0]);
-chosen("$binary.name $binary.version with $files, which held $held", async ({ binary, files, held }) => {
+const IN_CI = ["RDB nothing ever", "RDB other keys", "AOF nothing after FLUSHALL"];
+const isChosen = ({ binary, files, held }) => isFullRun() || (binary === binaries[0] && IN_CI.includes(`${files} ${held}`));
+
+const eachGroup = forChosen(test.concurrent, GROUPS, isChosen);
+eachGroup("$binary.name $binary.version with $files, which held $held", async ({ binary, files, held }) => {
   const sandbox = await Sandbox.make(binary, "dash", "");
   const volumes = await makeVolumes(sandbox, files, held).finally(() => sandbox.close());
   const wrong: string[] = [];
