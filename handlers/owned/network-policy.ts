@@ -1,7 +1,8 @@
 /**
  * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
  * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods, and the
- * archiver's only to redis-ha. A mesh's tunnel counts as a port of Redis. The policy does not change access to other TCP and UDP ports.
+ * archiver's only to redis-ha. A mesh's tunnel counts as a port of Redis.
+ * The policy does not change access to other TCP and UDP ports.
  */
 
 import { selects } from "../../kube/selector.ts";

@@ -13,8 +13,10 @@ import type { Pod } from "./pod.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 
 const HASH = `#${createHash("sha256").update(PASSWORD).digest("hex")}`;
-const ADD_THE_LINE = /Add or change this line: user default on #SHA256 ~\* &\* \+@all .*sha256sum/;
-const CHANGE_THE_LINE = /Change the line to: user default on #SHA256 ~\* &\* \+@all .*sha256sum/;
+const ADD_THE_LINE =
+  /auth to none.*locks out such clients. Add or change this line: user default on #SHA256 ~\* &\* \+@all .*sha256sum/;
+const CHANGE_THE_LINE =
+  /auth to secret:NAME.*locks out its clients. Change the line to: user default on #SHA256 ~\* &\* \+@all .*sha256sum/;
 
 interface Case {
   readonly title: string;

@@ -187,7 +187,8 @@ describe("a server that does not answer, and that Kubernetes calls Ready", () =>
     ["all servers", { redis: all(SILENT), sentinels: all(SILENT) }],
     ["all servers behind a proxy", { redis: all("refused for=2m"), sentinels: all("refused for=2m") }],
   ])("is no outage: %s", async (_, round) => {
-    const view = viewAfter({ ...round, reach });
+    const view = viewAfter({ ...round, reach }, { ...round, reach, at: "2m" });
+    expect(groupSummary(view).warnings, "an alert still fires").toContain(round.sentinels ? REASON.QuorumLost : REASON.Stalled);
     expect(linesOf(view)[0]).toContain("gets no answer from a, which Kubernetes calls Ready");
     expect(linesOf(view).join()).not.toMatch(/writes fail|--force|next master/);
     expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "No answer" }, master: "a" });
@@ -203,6 +204,13 @@ describe("a server that does not answer, and that Kubernetes calls Ready", () =>
     const view = viewAfter({ reach, redis: { a: SILENT }, ...round });
     expect(linesOf(view)[0]).toContain("writes fail");
     expect(await metricsOf(view)).toContain(MASTERLESS);
+  });
+
+  test("a master that was last seen at its maxclients is an outage", () => {
+    const last = viewAfter(master({ maxclients: 100, connected_clients: 100 })).facts?.members[0]?.redis;
+    const view = viewAfter({ reach, redis: { a: SILENT } });
+    Object.assign(view.facts?.members[0]?.redis ?? {}, { last });
+    expect(groupSummary(view).state).toBe("masterless");
   });
 
   test.each([SILENT, "refused"])("an adoption waits, and offers no command that discards the data: %s", (p) => {
