@@ -89,7 +89,7 @@ export const recover: Policy = (context): Step => {
 
 function waitForSentinels({ facts, memory }: Context): Step {
   const needed = livingMajority(facts);
-  const message = `fewer than ${needed} of ${livingSentinels(facts).length} sentinels answer. redis-ha chooses a master when ${needed} answer`;
+  const message = `fewer than ${needed} of ${Math.max(needed, livingSentinels(facts).length)} sentinels answer. redis-ha chooses a master when ${needed} answer`;
   if (lostForMs(facts, memory.lostAt) < facts.settings.recoveryWaitMs) return waiting(REASON.WaitingForPods, message);
   return waiting(
     REASON.WaitingForPods,

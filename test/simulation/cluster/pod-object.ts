@@ -87,6 +87,7 @@ export function podObject(made: {
       annotations: {
         [ANNOTATION.cluster]: settings.cluster,
         ...(part.role === undefined ? {} : { [ANNOTATION.role]: part.role }),
+        [ANNOTATION.container]: "redis",
         [MARK.status]: "{}",
         ...settings.annotations,
       },
