@@ -16,6 +16,8 @@ export type User = keyof typeof USERS;
 
 /** The host never sees a mount of this namespace, so removing the folder cannot reach through one. */
 const OWN_NAMESPACES = ["--mount", "--propagation=private", "--pid", "--fork", "--kill-child", "--mount-proc"];
+/** How apt reaches its mirror, and whether that may lag behind Debian. */
+const APT_SETTINGS = ["Acquire::http", "Acquire::https", "Acquire::Check-Valid-Until"];
 const OWN_AUTHORITIES = "/usr/local/share/ca-certificates";
 const ALL_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt";
 
@@ -34,8 +36,8 @@ exit`;
 export async function makeSystem(suite: string, root: string): Promise<void> {
   await installPackages();
   const options = ["--variant=minbase", "--include=git,nodejs,npm", `--keyring=${DEBIAN_KEYRING}`];
-  const { stdout: proxies } = await run("apt-config", ["dump", "Acquire::http", "Acquire::https"]);
-  if (proxies.trim() !== "") options.push(`--aptopt=${proxies.trim()}`);
+  const { stdout: aptSettings } = await run("apt-config", ["dump", ...APT_SETTINGS]);
+  if (aptSettings.trim() !== "") options.push(`--aptopt=${aptSettings.trim()}`);
   await run("unshare", [...OWN_NAMESPACES, "mmdebstrap", ...options, suite, root, await debianMirror()], {
     timeoutMs: 1_800_000,
   });
