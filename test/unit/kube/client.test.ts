@@ -135,7 +135,7 @@ describe("connections", () => {
   test("the Lease is renewed while slow requests occupy all other connections", async () => {
     await serve((request, response) => void (request.url?.endsWith("/hang") || response.end("{}")));
     for (let count = 0; count < 256; count += 1) kube.get("/hang", { timeoutMs: 60_000 }).catch(() => undefined);
-    expect(await kube.replace(PATH.leases("ns", "l"), {})).toEqual({});
+    expect(await kube.replace(PATH.leases("ns", "l"), {}, { timeoutMs: 30_000 })).toEqual({});
   });
 
   test("after a timeout, the other connections that were open then are not reused", async () => {
