@@ -2,7 +2,7 @@
 
 import { keepsAllPods } from "../../handlers/owned/existing-service.ts";
 import { followsMaster } from "../../handlers/service/service-fact.ts";
-import { userServices } from "../../handlers/service/user-service.ts";
+import { isOfUser, userServices } from "../../handlers/service/user-service.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { headlessNames } from "../../model/adoption/services.ts";
@@ -62,8 +62,9 @@ export const headlessServices: Check = (facts) =>
     const withClusterIp = ofGroup.filter(
       ({ spec }) => spec?.clusterIP !== "None" && spec?.selector?.[LABEL.instance] !== undefined,
     );
-    // A Service that only follows may be for another port.
-    const prompt = (withClusterIp.find((service) => !followsMaster(service)) ?? withClusterIp[0])?.metadata?.name;
+    // The user's certificate and network policies know the user's own Service. One that only follows may be for another port.
+    const forRedis = withClusterIp.filter((service) => !followsMaster(service));
+    const prompt = (forRedis.find(isOfUser) ?? forRedis[0] ?? withClusterIp[0])?.metadata?.name;
     const message = `clients that reach ${name} as ${names.join(" or ")} find a new master only when their DNS cache expires, often after 30 s`;
     return [finding("hint", "services", message, ADVICE.useClusterIp(prompt))];
   });
