@@ -93,6 +93,11 @@ two different backups make the group ask:
       service: *stopped
       plan: *asks
       because: [promote=a, promote=b]
+    - when: a backup tool has copied both volumes of a running group
+      redis:
+        a: replica none 1 keys=1002 replid=a aof=-298s copied=-30s
+        b: replica none 1 keys=1000 replid=b aof=-300s copied=-20s
+      plan: *recovers
 
 the archive does not overwrite a backup:
   rounds:

@@ -140,8 +140,11 @@ export function disputeOf(facts: GroupFacts, chosen: RedisMember, isArchiveAhead
   }
   const own = ranked.filter((one) => !putBack.includes(one));
   const isOwnDisputed = own.some((one) => contradicts(one, chosen) || (isEmptied(one) && hasFilesPutBack(facts, one)));
-  // People often put the same backup on each volume.
-  const otherBackups = putBack.filter((one) => one.redis.keys !== chosen.redis.keys && contradicts(one, chosen));
+  // People often put the same backup on each volume. A backup tool copies all volumes of a running group, one after the other.
+  const isSameBackup = (one: RedisMember): boolean =>
+    one.redis.keys === chosen.redis.keys ||
+    (own.length === 0 && Math.abs(writtenAt(one) - writtenAt(chosen)) < RECOVERY.sameOutageMs);
+  const otherBackups = putBack.filter((one) => !isSameBackup(one) && contradicts(one, chosen));
   const rivals = [...otherBackups, ...(isOwnDisputed ? own.slice(0, 1) : [])];
   return rivals.length > 0 || isArchiveAhead ? { putBack: chosen, rivals } : undefined;
 }
