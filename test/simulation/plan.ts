@@ -8,12 +8,12 @@ import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
 import { drawLastingSituation } from "./lasting-situations.ts";
 import { drawLifeSituation } from "./life-situations.ts";
-import { drawStop, type Stop } from "./put-back.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
 import { drawHelloRefusal, type HelloRefusal } from "./servers/refusing-sentinels.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
 import { drawLostCommandOrMergedSelector, drawLostNode, drawPlannedChange, drawRestore, drawSituation } from "./situations.ts";
 import { drawDurations, drawSizeSituation } from "./size-situations.ts";
+import { drawStop, type Stop } from "./stop-situations.ts";
 import { Random } from "./world/random.ts";
 
 export interface Plan {
