@@ -125,3 +125,12 @@ a temporary server has written an append-only file after the stop:
     - when: a replica that was behind has ended late
       redis: { b: replica none 1 keys=1000 replid=b aof=-70s rdb=-20s saved=-20s }
       plan: *recovers
+
+a pod on a replaced PVC does not win by being deleted:
+  rounds:
+    - redis: { a: replica none 1 keys=1000 replid=a aof=-300s, b: replica none 1 keys=0 replid=b aof=-60s aof-used }
+      pods: { a: volume=data-0 terminating, b: volume=data-1 }
+      claims: { data-0: -20s, data-1: -900s }
+      sentinels: *idle
+      service: *stopped
+      plan: *asks

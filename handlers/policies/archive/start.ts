@@ -36,12 +36,14 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
   const claimsAwaited = isOfGroup ? (awaitReplacedClaims(context) ?? awaitUnreadVolumes(context)) : undefined;
   if (claimsAwaited !== undefined) return claimsAwaited;
   const restored = isOfGroup ? restoredOf(facts) : undefined;
+  // Beside a replaced PVC all servers have only loaded their files, so the end of a pod with a volume loses nothing.
+  const isOnlyLoaded = candidate.has === "running" && candidate.member?.pod.volume !== undefined && isRestoreDisputed(facts);
   const readings = { archive: readingOf(facts, "archive"), from: readingOf(facts, "from") };
   const progress = Object.values(readings).map(({ id, replay }) => `${id} ${replay?.progress?.done ?? 0}`);
   return timed(context, progress.join(), (waitedMs) => {
     const archive = inArchive(facts, candidate, waitedMs);
     const row = startRowOf({
-      pods: candidate.has,
+      pods: isOnlyLoaded ? "saved" : candidate.has,
       archive,
       from: facts.settings.from !== undefined,
       restored: restored !== undefined && (archive === "ahead" || isRestoreDisputed(facts)),
