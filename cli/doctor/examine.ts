@@ -85,7 +85,7 @@ const OPTIONAL: ReadonlySet<string> = new Set<AdviceName>([
   "addArchive",
   "readAboutTls",
   "enforcePodSecurity",
-  "readAboutParallelStart",
+  "startPodsInParallel",
   "removeCpuLimit",
   "acceptSlowerPromotion",
   "limitNamespaces",

@@ -51,7 +51,7 @@ function startOrder({ group, pod }: NewestPod, { statefulSets = [] }: Facts): Fi
       "hint",
       "persistence",
       `the StatefulSet of ${group.name} starts its pods one after the other, so one pod that cannot start keeps the later ones down`,
-      ADVICE.readAboutParallelStart(),
+      ADVICE.startPodsInParallel(),
     ),
   ];
 }

@@ -38,7 +38,7 @@ const STEPS: readonly (readonly [Reason, (group: AdvisedGroup) => Advice])[] = [
   [REASON.HaltedSourcesDiffer, ADVICE.readAboutSources],
   [REASON.HaltedSourceEmptied, ADVICE.readAboutSources],
   [REASON.HaltedArchiveRefused, (group) => ADVICE.verifyArchive(nameOf(group))],
-  [REASON.QuorumLost, ({ namespace }) => ADVICE.findMissingSentinels(namespace)],
+  [REASON.QuorumLost, ({ namespace }) => ADVICE.seeSentinels(namespace)],
   [REASON.EndpointsLate, ADVICE.seeControllerManager],
   [REASON.WaitingForLastMaster, ADVICE.findMissingPods],
   [REASON.FailoverImpossible, ADVICE.findMissingPods],

@@ -33,7 +33,7 @@ export const ON_STATES = {
       say`see what is restorable: ${command(shell`redis-ha archive ${group} --verify`)}; then follow docs/runbooks.md under HaltedArchiveRefused`,
   ),
   runDoctor: look(() => command("redis-ha doctor")),
-  findMissingSentinels: look(
+  seeSentinels: look(
     (namespace: string) => say`start the missing sentinels: ${inNamespace(namespace, `get pods -l ${LABEL.sentinel}=true`)}`,
   ),
   findRefusals: look(

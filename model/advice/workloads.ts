@@ -42,7 +42,7 @@ export const ON_WORKLOADS = {
     ];
     return say`Restart the group without TLS, and then make this change again. This restart keeps only the data that Redis saves: ${joined(steps, " && ")}`;
   }),
-  readAboutParallelStart: look(() => "set podManagementPolicy: Parallel, as docs/production.md#start-the-pods-in-parallel shows"),
+  startPodsInParallel: look(() => "set podManagementPolicy: Parallel, as docs/production.md#start-the-pods-in-parallel shows"),
   injectAgain: change(
     (workload: AdvisedWorkload) =>
       say`${onWorkload(workload, "rollout restart")}   (updates the injected parts; this is optional)`,

@@ -95,18 +95,18 @@ test.concurrent(
       await cache.scale(1);
 
       // Only the server can tell that this container sets no password.
-      const printed = await untilAdvised(namespace, "growToThree", "readAboutParallelStart", "readAboutAddingPassword");
+      const printed = await untilAdvised(namespace, "growToThree", "startPodsInParallel", "readAboutAddingPassword");
       await follow(ADVICE.growToThree(cache.workload), printed);
       await cache.untilPods(3);
       const uids = async (): Promise<unknown[]> => (await cache.untilRolledOut(3)).map(({ metadata }) => metadata?.uid);
       const before = await uids();
       const page = readFileSync(new URL("../../docs/production.md", import.meta.url), "utf8");
       const commands = blocksOf(page).flatMap((block) => (block.commands.includes("parallel.yaml") ? block.commands : []));
-      await follow({ ...ADVICE.readAboutParallelStart(), commands }, printed, { words: { NAMESPACE: namespace, NAME: "cache" } });
+      await follow({ ...ADVICE.startPodsInParallel(), commands }, printed, { words: { NAMESPACE: namespace, NAME: "cache" } });
       await cache.apply(manifest);
       await cache.apply({ ...manifest, spec: { ...manifest.spec, podManagementPolicy: "Parallel" } });
       expect(await uids()).toEqual(before);
-      expect(JSON.stringify(await doctor(namespace))).not.toMatch(/readAboutParallelStart|growToThree/);
+      expect(JSON.stringify(await doctor(namespace))).not.toMatch(/startPodsInParallel|growToThree/);
       await cache.expectKeys();
     });
   },
