@@ -124,11 +124,11 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     needs: ["debian"],
     from: { core: vitest("linux", "default"), all: vitest("linux", "default", [], FULL_RUN) },
   },
+  // Not in the background: it keeps the disk and a core busy, and real servers beside it would answer late.
   npm: {
     what: "a new clone with npm 9 and npm 10",
     limitMinutes: 15,
     needs: ["debian"],
-    inBackgroundUntil: "boot",
     from: { ci: vitest("npm", "verbose") },
   },
   monitoring: {

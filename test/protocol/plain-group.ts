@@ -4,7 +4,6 @@
  */
 import { createHash } from "node:crypto";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ActContext } from "../../handlers/act/context.ts";
 import { GroupLinks } from "../../handlers/observe/group-links.ts";
@@ -22,6 +21,8 @@ import { reserveNetwork } from "../servers/network.ts";
 
 export const NAME = "default.cache";
 const PASSWORD = "handlers-password";
+/** A sentinel calls fsync before it gives its vote. On a busy disk that takes longer than the handlers wait. */
+const IN_MEMORY = "/dev/shm";
 
 /**
  * The way in which the handlers, replicas and sentinels log in.
@@ -70,7 +71,7 @@ export class PlainGroup {
 
   /** Starts the group with server 1 as the master. Waits until each sentinel lists its peers and both replicas. */
   static async make(binary: ServerBinary, access: Access): Promise<PlainGroup> {
-    const group = new PlainGroup(await mkdtemp(join(tmpdir(), "redis-ha-protocol-")), await reserveNetwork(), binary, access);
+    const group = new PlainGroup(await mkdtemp(join(IN_MEMORY, "redis-ha-protocol-")), await reserveNetwork(), binary, access);
     for (const number of [1, 2, 3]) {
       await group.#startRedis(number);
       await group.#startSentinel(number);
@@ -95,7 +96,7 @@ export class PlainGroup {
 
   /**
    * All members, as the handlers read them, from a round in which every sentinel answers. A round waits only briefly, and
-   * a sentinel is silent while it writes its configuration to a busy disk.
+   * a sentinel on a busy machine can be late.
    */
   async read(): Promise<MemberFact[]> {
     const pods = [1, 2, 3].map((number) => this.#pod(number));
