@@ -49,7 +49,10 @@ function* candidates(plan: Plan): Generator<Plan> {
   if (shape.neighbour === true) yield { ...plan, shape: { ...shape, neighbour: false } };
   if (shape.reuse === true) yield { ...plan, shape: { ...shape, reuse: false } };
   if (shape.shared) yield { ...plan, shape: { ...shape, shared: false } };
-  if (shape.stateful || shape.volume || shape.persistence !== "none")
+  const { stop, ...withoutStop } = plan;
+  // A stop needs its volumes: without them, even a correct group comes back empty.
+  if (stop !== undefined) yield withoutStop;
+  else if (shape.stateful || shape.volume || shape.persistence !== "none")
     yield { ...plan, shape: { ...shape, stateful: false, volume: false, persistence: "none" } };
   if (shape.replicas > 3) yield { ...plan, shape: { ...shape, replicas: 3 } };
   if (shape.handlers > 1) yield { ...plan, shape: { ...shape, handlers: 1 } };
