@@ -8,7 +8,6 @@ import { step } from "../progress.ts";
 import { BASIC_PACKAGES, DEBIAN_PACKAGES } from "../versions.ts";
 
 export const DEBIAN_KEYRING = BASIC_PACKAGES["debian-archive-keyring"];
-const DEFAULT_MIRROR = "http://deb.debian.org/debian";
 
 /** The name of each package, and a file that it contains. */
 type Packages = Readonly<Record<string, string>>;
@@ -95,13 +94,24 @@ export async function downloadFromSuite(suite: string, names: readonly string[],
 export async function debianMirror(
   osRelease: string = readFileSync("/etc/os-release", "utf8"),
   apt: Apt = HOST_APT,
+  fallback: () => Promise<string> = defaultMirror,
 ): Promise<string> {
   if (env.DEBIAN_MIRROR !== undefined) return env.DEBIAN_MIRROR;
-  if (!/^ID="?debian"?$/m.test(osRelease)) return DEFAULT_MIRROR;
+  if (!/^ID="?debian"?$/m.test(osRelease)) return await fallback();
   const site = await mirrorOf(/^VERSION_CODENAME=(\S+)/m.exec(osRelease)?.[1] ?? "", apt);
   // Debian's cloud images name a file with mirrors, which the images that are built here would lack.
   const list = /^mirror\+file:(.+)/.exec(site)?.[1];
-  return list === undefined ? site : (/^http\S+/m.exec(readFileSync(list, "utf8"))?.[0] ?? DEFAULT_MIRROR);
+  return list === undefined ? site : (/^http\S+/m.exec(readFileSync(list, "utf8"))?.[0] ?? (await fallback()));
+}
+
+/** The mirror that mmdebstrap, which makes the images, uses if it is given none. Its built-in manual names it. */
+async function defaultMirror(): Promise<string> {
+  const program = "/usr/bin/mmdebstrap";
+  await installPackage("mmdebstrap", program);
+  const mirror = /If no I<MIRROR> option is provided,\s+L<(\S+)>/.exec(readFileSync(program, "utf8"))?.[1];
+  if (mirror === undefined)
+    throw new Error("no mirror of Debian is known on this system; set DEBIAN_MIRROR to the address of one");
+  return mirror;
 }
 
 export interface Apt {

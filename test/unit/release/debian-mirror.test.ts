@@ -34,7 +34,8 @@ test("a host without a Debian mirror is told how to name one", async () => {
 test("Ubuntu's mirror is not taken for one of Debian, and DEBIAN_MIRROR replaces the default", async () => {
   const ubuntu = "ID=ubuntu\nID_LIKE=debian\nVERSION_CODENAME=noble\n";
   const apt = aptWith("http://mirror.example.org/ubuntu noble main\n", "");
-  expect(await debianMirror(ubuntu, apt)).toMatch(/\/debian$/);
+  const byDefault = "http://default.example.org/debian";
+  expect(await debianMirror(ubuntu, apt, async () => byDefault)).toBe(byDefault);
   vi.stubEnv("DEBIAN_MIRROR", MIRROR);
   expect(await debianMirror(ubuntu, apt)).toBe(MIRROR);
 });
