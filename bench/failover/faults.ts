@@ -3,6 +3,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { heal, partition, poweroff, poweron } from "../../scripts/cluster/cluster.ts";
 import { signal } from "../../scripts/driver/k8s.ts";
+import { busyScript } from "../../test/e2e/lib/guard.ts";
 import type { Stack } from "./stack.ts";
 
 export interface Victim {
@@ -55,6 +56,14 @@ async function restartContainer(victim: Victim): Promise<void> {
   await kubectl(victim, "set", "image", `pod/${pod}`, `redis=${shortName === image ? `docker.io/${image}` : shortName}`);
 }
 
+const BUSY = { seconds: 4, replyMs: 14_000 } as const;
+
+async function keepBusy({ stack, ...master }: Victim): Promise<void> {
+  const target = await stack.addressOf(master);
+  const [answer] = (await stack.paths[0]?.client.commands(target, [busyScript(BUSY.seconds)], BUSY.replyMs)) ?? [];
+  if (answer === undefined || "error" in answer) throw new Error(`the script did not run: ${answer?.error}`);
+}
+
 const PLAIN = {
   kill9: { what: "kill -9 of the master's process", kind: "sudden", endsProcess: true, make: redisSignal("SIGKILL") },
   delete: {
@@ -93,6 +102,7 @@ const PLAIN = {
     make: async ({ stack, node }) => await partition(node, { name: stack.cluster }),
     undo: async ({ stack, node }) => await heal(node, { name: stack.cluster }),
   },
+  busy: { what: `the master runs a script of ${BUSY.seconds} s`, kind: "silent", anyMaster: true, make: keepBusy },
   poweroff: {
     what: "the master's node without power",
     kind: "silent",

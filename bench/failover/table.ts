@@ -10,7 +10,7 @@ const BEGIN = "<!-- results: npm run bench:failover -- --json FILE --table THIS 
 const END = "<!-- end of results -->";
 const NAMES: Readonly<Record<Solution, string>> = {
   "redis-ha": "redis-ha",
-  sentinel: "bare Sentinel",
+  sentinel: "tuned Sentinel",
   haproxy: "haproxy in front",
 };
 

@@ -61,11 +61,25 @@ data:
     sentinel myid $(printf %s "$HOSTNAME" | sha1sum | cut -c 1-40)
     sentinel monitor mymaster $master 6379 2
     sentinel auth-pass mymaster $PASSWORD
-    sentinel down-after-milliseconds mymaster 5000
+    sentinel down-after-milliseconds mymaster 1500
     sentinel failover-timeout mymaster 10000
     sentinel parallel-syncs mymaster 2
     END
     exec redis-sentinel /data/sentinel.conf
+  # Both containers run this hook, because the pod's own sentinel leads the switchover. The grace period limits the waits.
+  prestop.sh: |
+    eval "own=\$REDIS_${HOSTNAME##*-}_SERVICE_HOST"
+    sentinel() { redis-cli -p 26379 sentinel "$1" mymaster; }
+    # SENTINEL MASTER names the new master only when the replicas follow it.
+    is_master() { sentinel master | grep -qxF "$own"; }
+    if [ "$1" = redis ] && is_master; then
+      REDISCLI_AUTH=$PASSWORD redis-cli client pause 30000 write
+      sentinel failover
+      # The server ends as soon as a replica is promoted, which sends its clients there.
+      while sentinel get-master-addr-by-name | grep -qxF "$own"; do sleep 0.1; done
+    else
+      while is_master; do sleep 0.5; done
+    fi
   haproxy.cfg: |
     global
       maxconn 2000
@@ -113,12 +127,14 @@ spec:
           image: IMAGE
           imagePullPolicy: IfNotPresent
           command: [sh, /scripts/redis.sh]
+          lifecycle: { preStop: { exec: { command: [sh, /scripts/prestop.sh, redis] } } }
           env: [{ name: PASSWORD, value: PASSWORD_VALUE }]
           volumeMounts: [{ name: scripts, mountPath: /scripts }, { name: data, mountPath: /data }]
         - name: sentinel
           image: IMAGE
           imagePullPolicy: IfNotPresent
           command: [sh, /scripts/sentinel.sh]
+          lifecycle: { preStop: { exec: { command: [sh, /scripts/prestop.sh, sentinel] } } }
           env: [{ name: PASSWORD, value: PASSWORD_VALUE }]
           volumeMounts: [{ name: scripts, mountPath: /scripts }, { name: sentinel, mountPath: /data }]
       volumes:

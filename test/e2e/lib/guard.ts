@@ -4,12 +4,14 @@ import { type Group, WHOLE_MS } from "../../../scripts/driver/group.ts";
 import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { filter, unfilter } from "./firewall.ts";
 
-/** Keeps a server busy for 9 s, and replies 1. */
-export const LONG_SCRIPT = [
+/** Keeps a server busy for this long, and replies 1. */
+export const busyScript = (seconds: number): readonly string[] => [
   "EVAL",
-  "local function now() local t = redis.call('time') return t[1] + t[2] / 1e6 end local from = now() repeat until now() - from >= 9 return 1",
+  `local function now() local t = redis.call('time') return t[1] + t[2] / 1e6 end local from = now() repeat until now() - from >= ${seconds} return 1`,
   "0",
-] as const;
+];
+
+export const LONG_SCRIPT = busyScript(9);
 
 /** The log lines of the guard in this pod. */
 export async function guardLines({ k8s, namespace }: Group, pod: string): Promise<string[]> {
