@@ -58,11 +58,16 @@ const HAS_DATA = {
   },
 };
 
-/** The bare replication of `bench:failover`, without HAProxy. It begins with one pod, which takes writes alone. */
+/**
+ * The replication of `bench:failover`, without HAProxy and without its tuning: with gigabytes, a server can be silent for
+ * longer than that `down-after`. It begins with one pod, which takes writes alone.
+ */
 export function bareManifest({ image, password, args }: Server): string {
   const text = readFileSync(SENTINEL_STACK, "utf8")
     .replaceAll("PASSWORD_VALUE", password)
     .replaceAll("image: IMAGE", `image: ${image}`)
+    .replace("mymaster 1500", "mymaster 5000")
+    .replaceAll(/^ +lifecycle: .*\n/gm, "")
     .replace("--min-replicas-to-write 1", args.join(" "));
   const documents = parseAllDocuments(text).filter((document) => document.getIn(["metadata", "name"]) !== "haproxy");
   const workload = documents.find((document) => document.get("kind") === "StatefulSet");
