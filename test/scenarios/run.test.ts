@@ -23,6 +23,8 @@ interface Round extends Situation {
   readonly says?: readonly string[];
   /** texts that the messages of the notices or actions must contain */
   readonly because?: readonly string[];
+  /** texts that they must not contain */
+  readonly withholds?: readonly string[];
   readonly state?: Plan["state"];
 }
 
@@ -70,6 +72,7 @@ describe.each(files)("%s", (file) => {
       for (const action of plan.actions) if (action.kind === "order" && action.order.kind === "play") ordered = action.order.id;
       memory = plan.memory;
       expect(words(plan).split("\n").flatMap(breachesIn)).toEqual([]);
+      for (const text of round.withholds ?? []) expect(words(plan)).not.toContain(text);
       const quiet = QUIET.filter((kind) => scenario.show?.includes(kind) !== true);
       found.push({
         ...heading(round),

@@ -24,7 +24,14 @@ a sentinel that is cut off keeps its vote:
       pods: { d: pending }
       sentinels: { b: a 7 quorum=2 s_down }
       plan: []
-      because: ["votes of 3 sentinels, and only 2", delete pod a --force, delete pod d --force, promote=b]
+      because: ["votes of 3 sentinels, and only 2", delete pod a --force, delete pod d --force]
+      withholds: [promote=b]
+    - at: 25s
+      when: the master is proven dead
+      redis: { a: refused for=5s }
+      sentinels: { a: refused }
+      plan: []
+      because: [delete pod d --force, promote=b]
 
 the other voters were deleted:
   rounds:
@@ -100,4 +107,10 @@ too few sentinels are left to declare the master down, and the only replica is s
       plan: []
     - at: 15s
       plan: []
-      because: [delete pod a --force, promote=b]
+      because: [delete pod a --force]
+      withholds: [promote=b]
+    - at: 20s
+      when: the user has deleted the master's pod
+      redis: { a: null }
+      sentinels: { a: null, b: 10.0.0.1 7 s_down }
+      plan: ["promote b for recovery after none: votes 1 epoch 8 others none told b"]

@@ -181,8 +181,12 @@ export class Laws {
     if (record?.replid !== undefined && record.replid !== server.replid2) return;
     // The same holds for the server of a pod that was deleted by force.
     if (pods.some(({ redis, object }) => redis === server && object === undefined)) return;
-    // The user has stated that the missing pods are gone, and has given up their writes.
-    if (this.availability.chosenByUser === server.name) return;
+    // The printed promotion needs no votes, so it may be offered only while no other server takes writes.
+    if (this.availability.chosenByUser === server.name) {
+      const rival = this.#group.running.find((other) => other !== server && other.writable);
+      if (rival !== undefined) this.#broken("VOTES", `the printed command promoted ${server.name} beside ${rival.name}`);
+      return;
+    }
     const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
     const ableToRun = sentinelPods.filter(({ obstacle, sentinel }) => obstacle === undefined || sentinel !== undefined).length;
     const withVote = ableToRun < sentinelPods.length ? ableToRun : sentinels;

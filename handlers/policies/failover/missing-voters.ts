@@ -61,13 +61,16 @@ export function tooFewVoters(context: Context, problem: string, lost: Address, b
 }
 
 function waysToMaster(facts: GroupFacts, lost: Address, best: RedisMember): string[] {
-  const isAwaited = (member: MemberFact): boolean => member === memberAt(facts, lost) || sentinelsThatRan(facts).includes(member);
+  const master = memberAt(facts, lost);
+  const isAwaited = (member: MemberFact): boolean => member === master || sentinelsThatRan(facts).includes(member);
   const silent = facts.members
     .filter((member) => isAwaited(member) && !member.pod.orphan && (member.sentinel ?? member.redis)?.state === "timeout")
     .map(({ pod }) => pod.name);
   const { name } = best.member.pod;
   const promotion = `${toPreview(facts, name)}. To give up the writes that ${name} lacks: ${toChoose(facts, name)}`;
   const deletions = silent.map((pod) => ADVICE.forceDeletePod(facts.group.namespace, pod).text);
+  // A master that is only cut off may still take writes, so a promotion could make a second one.
+  if (master !== undefined && silent.includes(master.pod.name)) return deletions;
   // Silent pods count for min-replicas-to-write until they are deleted.
   const wouldTakeWrites = silent.length === 0 || redisUp(facts).length > minReplicasOf(best.redis);
   return wouldTakeWrites ? [...deletions, promotion] : deletions;
