@@ -20,8 +20,6 @@ import { type Episode, runEpisode } from "./episode.ts";
 import { judgeFlat } from "./flat.ts";
 import { KINDS, SoakGroup } from "./groups.ts";
 import { HandlersWatch } from "./handlers.ts";
-import { LIFE_KINDS } from "./life/groups.ts";
-import { runLife, STEPS } from "./life/run.ts";
 import { report, type SoakResults, whatBroke, writeReport } from "./report.ts";
 
 /** Three nodes run the groups, and one node runs the clients. */
@@ -41,9 +39,9 @@ const values = readOptions("soak", "Causes random faults in groups under traffic
   table: { type: "string", help: "run nothing; write the results of --json between the markers of this file" },
   cluster: { type: "string", default: "soak", help: "the name of the test cluster" },
   keep: { type: "boolean", default: false, help: "keep the cluster" },
-  life: { type: "boolean", default: false, help: "run ordinary operations and lose nodes, instead of random faults" },
-  steps: { type: "string", help: `with --life, these steps instead of drawn ones: ${Object.keys(STEPS).join(",")}` },
-  groups: { type: "string", help: `with --life, only these groups: ${LIFE_KINDS.map(({ name }) => name).join(",")}` },
+  life: { type: "boolean", default: false, help: "print the command for ordinary operations and lost nodes" },
+  steps: { type: "string", help: "accepted with --life" },
+  groups: { type: "string", help: "accepted with --life" },
 });
 
 if (values.table !== undefined) {
@@ -52,7 +50,12 @@ if (values.table !== undefined) {
   process.exit();
 }
 
-if (values.life) process.exit((await runLife(values)) ? 0 : 1);
+if (values.life) {
+  console.error(
+    "Ordinary operations and lost nodes are a test suite, in which -t NAME chooses steps. Run: npm run suite -- life",
+  );
+  process.exit(2);
+}
 
 let stopping = false;
 for (const signal of ["SIGINT", "SIGTERM"] as const) {

@@ -4,7 +4,6 @@ import { connectApi } from "./api.ts";
 import { type Layout, nodeOf } from "./layout.ts";
 import { DEFAULT_NAME } from "./lifecycle.ts";
 import type { ClusterOption } from "./operate.ts";
-import { commandOf } from "./process.ts";
 import { runningLayout } from "./state.ts";
 
 type ContainerStatus = { name: string; containerID?: string; state?: { running?: object } };
@@ -25,26 +24,6 @@ export async function containerPid(
   const file = join(nodeOf(layout, node).dir, "run/containerd/io.containerd.runtime.v2.task/k8s.io", id, "init.pid");
   if (!existsSync(file)) throw new Error(`container ${container} of ${namespace}/${pod} does not run on ${node} any more`);
   return Number(readFileSync(file, "utf8"));
-}
-
-/** Returns the processes of a running container with their command lines, sorted by process ID. */
-export async function containerProcesses(
-  namespace: string,
-  pod: string,
-  container: string,
-  choice: ClusterOption = {},
-): Promise<{ pid: number; command: string[] }[]> {
-  const first = await containerPid(namespace, pod, container, choice);
-  const groups = readFileSync(`/proc/${first}/cgroup`, "utf8")
-    .split("\n")
-    .map((line) => line.split(":"));
-  const [, , path = ""] = groups.find(([, controllers]) => controllers === "freezer") ?? groups.find(([id]) => id === "0") ?? [];
-  const root = existsSync("/sys/fs/cgroup/freezer") ? "/sys/fs/cgroup/freezer" : "/sys/fs/cgroup";
-  const ids = readFileSync(join(root, path, "cgroup.procs"), "utf8")
-    .split("\n")
-    .filter((line) => line !== "")
-    .map(Number);
-  return ids.sort((one, other) => one - other).map((pid) => ({ pid, command: commandOf(pid) }));
 }
 
 async function findContainer(

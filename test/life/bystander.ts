@@ -5,6 +5,7 @@ import { waitUntil } from "../../scripts/driver/wait.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
 import { plainCache, STEP_MS } from "../e2e/lib/plain-cache.ts";
 import { namespacesWrittenBy } from "../e2e/lib/rights.ts";
+import { CLIENT_NODE } from "./running-client.ts";
 
 /** A drain leaves the pod with this label alone, because its server's counters are the evidence. */
 export const BYSTANDER_LABEL = "bystander";
@@ -19,7 +20,9 @@ export async function startBystander(k8s: K8s, cluster: string): Promise<Bystand
   const namespace = await makeNamespace(k8s);
   const kubectl = async (...words) => (await k8s.kubectl(["-n", namespace, ...words])).stdout;
   const redisCli = async (...words) => await kubectl("exec", "deployment/cache", "--", "redis-cli", ...words);
-  await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input: plainCache([]).yaml });
+  const manifest = JSON.parse(plainCache([]).yaml);
+  manifest.items.find(({ kind }) => kind === "Deployment").spec.template.spec.nodeName = CLIENT_NODE;
+  await k8s.kubectl(["-n", namespace, "apply", "-f", "-"], { input: JSON.stringify(manifest) });
   await waitUntil("the bystander", STEP_MS, async () => await redisCli("config", "resetstat"));
   await kubectl("label", "pods", "--all", `${BYSTANDER_LABEL}=true`);
   const since = new Date();

@@ -6,6 +6,7 @@ import { table } from "../../scripts/markdown.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import type { Application } from "./applications.ts";
 import { problemsOf } from "./checks.ts";
+import type { Period } from "./client/ledger.ts";
 import { Life, STEP_MS } from "./life.ts";
 import { ADOPTION, PLAIN, type Step } from "./steps.ts";
 import { openWorld, type World } from "./world.ts";
@@ -13,9 +14,9 @@ import { openWorld, type World } from "./world.ts";
 const TEST_MS = 4 * STEP_MS;
 
 /** Takes a step, and returns the cell of the table and what does not hold. Throws if the application cannot go on. */
-async function liveThrough(life: Life, step: Step): Promise<{ cell: string; problems: string[] }> {
+async function liveThrough(life: Life, step: Step, lostInCluster?: Period): Promise<{ cell: string; problems: string[] }> {
   life.commandsRun = 0;
-  const mayLose = await step.take?.(life);
+  const mayLose = (await step.take?.(life)) ?? lostInCluster;
   await life.untilRolledOut();
   if (life.replicas === 0) return { cell: "stopped", problems: await problemsOf(life) };
   await life.client.call("untilWorking");
@@ -72,15 +73,14 @@ export function live(applications: readonly Application[], steps: readonly Step[
 
   for (const step of steps) {
     describe(step.title, () => {
-      let inCluster: Promise<void> | undefined;
+      let inCluster: Promise<Period | undefined> | undefined;
       for (const application of applications) {
         test(application.name, { timeout: TEST_MS, concurrent: !step.isInTurns }, async ({ expect, skip }) => {
           if (stuck.has(application)) skip("an earlier step has not ended");
           try {
             const life = await lifeBefore(step, application);
             inCluster ??= step.inCluster?.(world);
-            await inCluster;
-            const { cell, problems } = await liveThrough(life, step);
+            const { cell, problems } = await liveThrough(life, step, await inCluster);
             cells.get(step)?.set(application, problems.length === 0 ? cell : `FAILED: ${cell}`);
             say([`== ${application.name}, ${step.title}: ${cell}`, ...problems].join("\n"));
             expect.soft(problems).toEqual([]);

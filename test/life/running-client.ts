@@ -8,7 +8,8 @@ import type { Login } from "./client/libraries.ts";
 import type { Calls } from "./client/main.ts";
 import { startDnsCache } from "./dns-cache.ts";
 
-const NODE = "node-1";
+/** This node never loses its power. */
+export const CLIENT_NODE = "node-1";
 const ANSWER_MS = 180_000;
 
 export interface RunningClient {
@@ -17,10 +18,10 @@ export interface RunningClient {
 }
 
 export function startClient(application: string, login: Login, { cluster, namespace, folder, hasDnsCache }): RunningClient {
-  const dnsCache = hasDnsCache ? startDnsCache(cluster, NODE) : undefined;
+  const dnsCache = hasDnsCache ? startDnsCache(cluster, CLIENT_NODE) : undefined;
   const withDns = withClusterDns(namespace, folder, dnsCache?.address);
   const main = [process.execPath, join(import.meta.dirname, "client/main.ts"), application, JSON.stringify(login)];
-  const [program = "", ...words] = nodeCommand(NODE, [...withDns, ...main], { name: cluster });
+  const [program = "", ...words] = nodeCommand(CLIENT_NODE, [...withDns, ...main], { name: cluster });
   const child = spawn(program, words, { stdio: ["ignore", "inherit", "inherit", "ipc"], serialization: "advanced" });
   const answers = new EventEmitter();
   child.on("message", (answer: { id: string }) => answers.emit(answer.id, answer));

@@ -8,20 +8,19 @@ import { say } from "../../scripts/driver/wait.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import { LAST_RELEASE } from "../install/lib/last-release.ts";
 import { MAINTENANCE_FILE } from "./applications.ts";
-import { BYSTANDER_LABEL } from "./bystander.ts";
 import { problemsOf } from "./checks.ts";
 import type { Period } from "./client/ledger.ts";
 import { copyNamespace } from "./copy-namespace.ts";
 import { GROUP_SIZE, withCommits, withKubectl } from "./deploy-tools.ts";
-import { Life, STEP_MS } from "./life.ts";
+import { Life } from "./life.ts";
+import { deleteVolumes, drain, failPower, NODES, reboot, replace } from "./nodes.ts";
 import { makeRoomIfAsked } from "./person.ts";
 import type { World } from "./world.ts";
 
 export interface Step {
   readonly title: string;
-  /** It happens once, to all applications. */
-  inCluster?(world: World): Promise<void>;
-  /** Returns the period whose writes may be gone afterwards, if there is one. */
+  /** It happens once, to all applications. This and `take` return the period whose writes may be gone, if there is one. */
+  inCluster?(world: World): Promise<Period | undefined>;
   take?(life: Life): Promise<Period | undefined>;
   /** true: another release runs the group, so only the client and the data are checked */
   readonly isOtherRelease?: true;
@@ -118,13 +117,31 @@ const PASSWORD_ROLLBACK: Step = {
   take: (life) => changePassword(life, "first", () => life.tool.rollBack()),
 };
 
-const drainOf = (node: string): Step => ({
-  title: `drain of ${node}`,
-  inCluster: async ({ k8s }) => {
-    const options = ["--ignore-daemonsets", "--delete-emptydir-data", `--pod-selector=!${BYSTANDER_LABEL}`];
-    await k8s.kubectl(["drain", node, ...options], { timeoutMs: STEP_MS }).finally(() => k8s.kubectl(["uncordon", node]));
-  },
+const drainOf = (node: string): Step => ({ title: `drain of ${node}`, inCluster: (world) => drain(world, node) });
+
+const rebootOf = (node: string): Step => ({
+  title: `reboot of ${node}`,
+  inCluster: (world) => drain(world, node, () => reboot(world, node)),
 });
+
+const replacementOf = (node: string): Step => ({
+  title: `replacement of ${node}`,
+  inCluster: (world) => drain(world, node, () => replace(world, node)),
+  take: (life) => deleteVolumes(life, node),
+});
+
+const POWER_FAILURE: Step = {
+  title: "a power failure",
+  inCluster: async (world) => {
+    const failedAt = await failPower(world);
+    return [failedAt - LAG_MS, failedAt + LAG_MS];
+  },
+  take: async (life) => {
+    life.hasCrashed = true;
+    // Nothing closes the connections to a node without power, and these clients have no timeout (docs/clients/README.md).
+    await life.client.call("redeploy", life.login);
+  },
+};
 
 export const CRASH: Step = {
   title: "a crash of the master",
@@ -242,8 +259,6 @@ export const LEAVING: Step = {
   },
 };
 
-export const NODES = ["node-1", "node-2", "node-3"];
-
 export const YEAR: readonly Step[] = [
   PLAIN,
   ADOPTION,
@@ -260,5 +275,8 @@ export const YEAR: readonly Step[] = [
   SCALE_BACK,
   DOWNGRADE,
   UPGRADE,
+  rebootOf("node-2"),
+  POWER_FAILURE,
+  replacementOf("node-3"),
   LEAVING,
 ];

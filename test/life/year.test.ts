@@ -7,7 +7,8 @@ import { emptyCluster, type OwnCluster } from "../install/lib/own-cluster.ts";
 import { CACHE, QUEUE, SESSIONS } from "./applications.ts";
 import { installDnsCache } from "./dns-cache.ts";
 import { live } from "./live.ts";
-import { NODES, YEAR } from "./steps.ts";
+import { NODES } from "./nodes.ts";
+import { YEAR } from "./steps.ts";
 
 const APPLICATIONS = [CACHE, QUEUE, SESSIONS];
 

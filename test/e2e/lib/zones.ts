@@ -25,7 +25,7 @@ export async function startZones(name: string, image = "docker.io/library/redis:
   return { name, k8s, nodes, clientNode };
 }
 
-export async function labelZone(k8s: K8s, node: string): Promise<void> {
+async function labelZone(k8s: K8s, node: string): Promise<void> {
   await k8s.kubectl(["label", "--overwrite", "node", node, `topology.kubernetes.io/zone=zone-${node}`]);
 }
 

@@ -47,7 +47,7 @@ function deploy(login: Login) {
 let deployed = deploy(JSON.parse(argv[3] ?? ""));
 
 const CALLS = {
-  /** The only call that makes new connections: an application restarts to get a new password. */
+  /** The only call that makes new connections: the application restarts. */
   redeploy: (login: Login) => {
     deployed.stop();
     deployed = deploy(login);
