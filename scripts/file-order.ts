@@ -1,4 +1,4 @@
-/** Changes Vitest's order of test files: the longest cluster tests come first, and those that run alone come last. */
+/** Changes Vitest's order of test files: the longest come first, and those that run alone come last. */
 import type { TestSpecification } from "vitest/node";
 import { BaseSequencer } from "vitest/node";
 
@@ -29,13 +29,18 @@ const LONG = [
   "three-deployments",
 ];
 
+/** Without earlier timings, Vitest begins with the largest files. These are small, but compute for long. */
+const SIMULATED = "/test/simulation/";
+
 const indexIn = (names: readonly string[], path: string): number =>
   names.findIndex((name) => path.endsWith(`/test/e2e/${name}.test.ts`));
 
 export const runsAlone = (path: string): boolean => indexIn(ALONE, path) >= 0;
 
+const isLong = (path: string): boolean => indexIn(LONG, path) >= 0 || path.includes(SIMULATED);
+
 /** A file with a lower number begins earlier. */
-const positionOf = (path: string): number => (indexIn(LONG, path) >= 0 ? -2 : indexIn(ALONE, path));
+const positionOf = (path: string): number => (isLong(path) ? -2 : indexIn(ALONE, path));
 
 export class AloneLast extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

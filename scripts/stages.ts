@@ -61,6 +61,8 @@ const CI_ON_CLUSTER = [
 /** The smaller sizes need only this server image. Each other image would take most of a minute to make. */
 const ONE_IMAGE = "docker.io/library/redis:7";
 const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
+/** The core uses the images that the demo has packed. The first build of the Dockerfile takes minutes. */
+const WITH_PACKED_IMAGES = { REDIS_HA_E2E_PROJECT_IMAGES: "packed" };
 /** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests, and run at every size. */
 const SEEDS = { quick: "25", core: "250" } as const;
 /** Node keeps compiled code here. Otherwise each thread of the simulator strips the types of hundreds of files anew. */
@@ -69,14 +71,14 @@ const TSC = "node_modules/typescript/bin/tsc";
 
 const FOR_CLUSTER: readonly Need[] = [...HOST_OF_CLUSTER, "kubernetes"];
 
-const buildParts = (images: readonly string[]): Run =>
-  program(["scripts/cluster/main.ts", "build", "--project", ...images.flatMap((image) => ["--image", image])], true);
+const buildParts = (images: readonly string[], ...flags: string[]): Run =>
+  program(["scripts/cluster/main.ts", "build", "--project", ...flags, ...images.flatMap((image) => ["--image", image])], true);
 
 const inFull = (project: string): Run => vitest(project, "verbose", [], FULL_RUN);
 
-function onCluster(names: readonly string[]): Run {
+function onCluster(names: readonly string[], variables: Readonly<Record<string, string>> = {}): Run {
   const paths = names.map((name) => `test/e2e/${name}.test.ts`);
-  return vitest("cluster", "verbose", paths, WITH_ONE_IMAGE);
+  return vitest("cluster", "verbose", paths, { ...WITH_ONE_IMAGE, ...variables });
 }
 
 export const STAGES: Readonly<Record<string, Stage>> = {
@@ -184,7 +186,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "the cluster's programs and images, downloaded or built once for each machine",
     limitMinutes: 40,
     needs: FOR_CLUSTER,
-    from: { core: buildParts([ONE_IMAGE]), all: buildParts(IMAGES) },
+    from: { core: buildParts([ONE_IMAGE], "--packed"), ci: buildParts([ONE_IMAGE]), all: buildParts(IMAGES) },
   },
   install: {
     what: "the upgrade from earlier releases, and the npm package",
@@ -200,6 +202,6 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "groups on a real Kubernetes cluster",
     limitMinutes: 480,
     needs: FOR_CLUSTER,
-    from: { core: onCluster(CORE_ON_CLUSTER), ci: onCluster(CI_ON_CLUSTER), all: inFull("cluster") },
+    from: { core: onCluster(CORE_ON_CLUSTER, WITH_PACKED_IMAGES), ci: onCluster(CI_ON_CLUSTER), all: inFull("cluster") },
   },
 };

@@ -105,11 +105,13 @@ program
   .option("--kubernetes <version>", VERSION_HELP)
   .option("--image <image...>", "images to make too, by name", [])
   .option("--project", "build the project's own images too", false)
-  .action(async ({ kubernetes, image, project }: { kubernetes?: string; image: string[]; project: boolean }) => {
+  .option("--packed", "pack those as a release does, without the Dockerfile", false)
+  .action(async (options: { kubernetes?: string; image: string[]; project: boolean; packed: boolean }) => {
+    const { kubernetes, image, project, packed } = options;
     await requirePrerequisites(["debian", "root", "kubernetes"], kubernetes);
     await installPackages();
     const programs = buildBinaries(chooseKubernetes(kubernetes)).then(downloadCrun);
-    const ownImages = project ? programs.then(async () => await buildProjectImages()) : programs;
+    const ownImages = project ? programs.then(async () => await buildProjectImages(packed ? "packed" : undefined)) : programs;
     await Promise.all([ownImages, archivesOf([PAUSE_IMAGE, ...image])]);
   });
 

@@ -26,6 +26,7 @@ const DOCKERFILE = "docker/Dockerfile";
 const PACKING = ["scripts/release", "package-lock.json"];
 /** How many archives of each image are kept, so that undoing a change of the sources needs no build. */
 const KEPT = 6;
+const USUAL_WAY = process.env.REDIS_HA_E2E_PROJECT_IMAGES === "packed" ? "packed" : "built";
 
 /** The name of an image in the manifests. */
 export function projectImageName(target: string): string {
@@ -39,7 +40,7 @@ export function projectImageName(target: string): string {
  * - "built": builds the Dockerfile with Docker, or with buildah if Docker does not run.
  * - "packed": packs the files without a base image, as a release does.
  */
-export async function buildProjectImages(how: "built" | "packed" = "built"): Promise<ProjectImage[]> {
+export async function buildProjectImages(how: "built" | "packed" = USUAL_WAY): Promise<ProjectImage[]> {
   const dockerfile = join(PROJECT, DOCKERFILE);
   return await withLock(join(CACHE, "locks", "project-images"), "a build of the project's images", async () => {
     await release();
