@@ -46,6 +46,8 @@ const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 const TLS_WAIT_ROUND_MS = 200;
 /** The pause between the steps that let the sentinels log in to a restarted server. A recovery waits for these steps. */
 const LOGIN_ROUND_MS = 50;
+/** The pause while a group without a master loads its data. No event announces the end of a load. */
+const LOADING_ROUND_MS = 200;
 
 export class Group {
   readonly #options: GroupOptions;
@@ -184,14 +186,16 @@ export class Group {
     if (this.#plan?.state === "handover") {
       return Math.max(PROXY_WAIT_ROUND_MS.least, Math.min(PROXY_WAIT_ROUND_MS.most, this.#options.source.proxiesFreeInMs()));
     }
-    const { promoteNotBefore, handoverNotBefore, ableToChoose, restoreWait } = this.#memory;
+    const { promoteNotBefore, handoverNotBefore, ableToChoose, restoreWait, lostAt } = this.#memory;
     // Wake up in time for the next deadline, because no event announces it. The deadlines are the retry of a promotion,
     // the retry of a hand-over, and the timeout for an unresponsive replica (policy `failover`).
     const retries = [promoteNotBefore, handoverNotBefore, (ableToChoose?.since ?? 0) + FAILOVER.silentReplicaMs]
       .map((at) => at - now)
       .filter((wait) => wait > 0);
     const isRestoring = restoreWait !== undefined && now - restoreWait.since < ARCHIVING.answerMs;
-    return Math.min(isRestoring ? ARCHIVING.roundMs : ROUTINE.roundMs, ...retries);
+    const isLoading = this.#facts?.members.some(({ redis }) => redis?.state === "up" && redis.loading) === true;
+    const usualMs = isLoading && lostAt !== undefined ? LOADING_ROUND_MS : ROUTINE.roundMs;
+    return Math.min(isRestoring ? ARCHIVING.roundMs : usualMs, ...retries);
   }
 
   async #round(): Promise<void> {
