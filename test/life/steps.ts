@@ -103,7 +103,7 @@ async function changePassword(life: Life, password: string, release: () => Promi
   await life.untilRolledOut();
   await life.client.call("untilWorking");
   await life.until("the end of the former password", async () => {
-    await expect(life.send("AUTH", former.username ?? "default", former.password)).rejects.toThrow("WRONGPASS");
+    await expect(life.client.call("logIn", former)).rejects.toThrow("WRONGPASS");
   });
 }
 

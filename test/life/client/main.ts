@@ -64,6 +64,16 @@ const CALLS = {
     newcomer.close();
   },
   send: async (...words: string[]) => await deployed.redis.send(...words),
+  /** Uses a connection of its own: Redis 8 drops its reply to a failed AUTH if earlier replies are still unsent. */
+  logIn: async ({ username = "default", password }: Login) => {
+    const connection = work.connect(deployed.login);
+    try {
+      await connection.send("PING");
+      await connection.send("AUTH", username, password);
+    } finally {
+      connection.close();
+    }
+  },
   takeNoticed: () => ledger.takeNoticed(),
   compare: async (mayLose?: Period) => await ledger.compare(() => work.readData(deployed.redis), mayLose),
 };
