@@ -263,6 +263,8 @@ export const INJECTED = {
    * user's own startup and liveness probes.
    */
   aliveCommand: "/redis-ha/bin/alive",
+  /** `ready COMMAND…` wraps the user's own readiness probe, which does not count while the server awaits its first master. */
+  readyCommand: "/redis-ha/bin/ready",
 } as const;
 
 /** Environment variables for the boot scripts, on Redis and sentinel containers. */

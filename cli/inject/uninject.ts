@@ -118,6 +118,8 @@ function container(work: Work, object: JsonObject, index: number, port: number):
     if (alive && own.length > 0 && own[0] !== WAIT_FLAG) work.replace([...path, name, "exec", "command"], own);
     else if (alive || injected.some((one) => covers(field(object, name), one))) work.remove([...path, name]);
   }
+  const [wrapper, ...ownReadiness] = strings(at(object, "readinessProbe", "exec", "command")) ?? [];
+  if (wrapper === INJECTED.readyCommand) work.replace([...path, "readinessProbe", "exec", "command"], ownReadiness);
   const hook = at(object, "lifecycle", "preStop", "exec", "command");
   if (JSON.stringify(hook) !== JSON.stringify([INJECTED.preStopCommand])) return;
   const others = Object.keys(asObject(field(object, "lifecycle")) ?? {}).filter((key) => key !== "preStop");

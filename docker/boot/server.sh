@@ -137,6 +137,7 @@ keep_writes_after_copy
 if [ -e "$folder/unsettled" ]; then last_start_failed=yes; else last_start_failed=no; fi
 handle_damaged_files
 : >"$folder/unsettled"
+: >"$folder/awaits-master"
 choose_data
 choose_copy_handling
 note_origin

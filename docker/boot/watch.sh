@@ -105,7 +105,7 @@ say() {
 settle() {
   if [ "$settled" = no ]; then
     settled=yes
-    rm -f "$HA_HOME/redis/unsettled"
+    rm -f "$HA_HOME/redis/unsettled" "$HA_HOME/redis/awaits-master"
     forget_damage
     forget_origin
     said=

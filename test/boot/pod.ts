@@ -102,6 +102,12 @@ export class Pod {
       .ended;
   }
 
+  /** The same for the probe `ready`. */
+  async readinessProbe(...command: readonly string[]): Promise<number> {
+    const log = join(this.home, "probe.log");
+    return await new Running(join(this.home, "bin/ready"), command, this.data, this.environment(), log).ended;
+  }
+
   /** Runs the preStop hook; returns its exit code, its duration, and the log of all its runs in this pod. */
   async preStop(env: Variables = {}): Promise<{ code: number; log: string; ms: number }> {
     const started = Date.now();

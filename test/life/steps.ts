@@ -232,9 +232,17 @@ const SCALE_BACK: Step = {
     const startedAt = Date.now();
     await life.scale(GROUP_SIZE);
     await warmUp(life);
+    if (life.application.kind === "StatefulSet") await expectAllPodsBeforeMaster(life);
     return life.application.hasVolumes ? undefined : [0, startedAt];
   },
 };
+
+/** Any volume may have a restored backup. A readiness probe that needs a master must not keep the later pods away. */
+async function expectAllPodsBeforeMaster(life: Life): Promise<void> {
+  const [{ masterSince }] = JSON.parse((await life.redisHa("status", "--json")).stdout);
+  for (const { metadata } of await life.pods())
+    expect(Date.parse(metadata.creationTimestamp), `the creation of ${metadata.name}`).toBeLessThan(Date.parse(masterSince));
+}
 
 /** The other steps test this checkout. So the cluster first goes back to the release from which users upgrade. */
 const DOWNGRADE: Step = {

@@ -38,9 +38,11 @@ export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
  * start a process each time, and need the password. It would also fail for the replies LOADING and MASTERDOWN, which
  * are normal. The readiness gate, not a probe, shows whether the data is in sync.
  */
-export function injectProbes({ target, settings }: PodView, patch: Patch, warnings: string[]): void {
+export function injectProbes({ target, settings, fresh }: PodView, patch: Patch, warnings: string[]): void {
   const { object, index } = target;
   for (const name of ["startupProbe", "livenessProbe"]) restartOnlySilentServer(object, index, name, settings.port, patch);
+  // In an upgrade, a reinvocation can get a pod with the boot image of an earlier release, which lacks the script.
+  if (fresh) wrapReadinessProbe(object, index, patch);
   if (settings.tlsSecret !== undefined) {
     injectTlsProbes(object, index, settings.port, patch, warnings);
     return;
@@ -68,6 +70,14 @@ function restartOnlySilentServer(container: JsonObject, index: number, name: str
   patch.replace([...path, "exec", "command"], [INJECTED.aliveCommand, String(port), ...command]);
   const timeoutS = asNumber(at(container, name, "timeoutSeconds")) ?? 1;
   if (timeoutS < COMMAND_TIMEOUT_S) patch.set(path, at(container, name), "timeoutSeconds", COMMAND_TIMEOUT_S);
+}
+
+/** Wraps the user's exec probe in docker/boot/ready, because a server gives no PONG before its group has a master. */
+function wrapReadinessProbe(container: JsonObject, index: number, patch: Patch): void {
+  const command = strings(at(container, "readinessProbe", "exec", "command")) ?? [];
+  const [program] = command;
+  if (program === undefined || program === INJECTED.aliveCommand || program === INJECTED.readyCommand) return;
+  patch.replace(["spec", "containers", index, "readinessProbe", "exec", "command"], [INJECTED.readyCommand, ...command]);
 }
 
 /** A probe that succeeds if a server answers on this port, whatever the answer. */

@@ -227,6 +227,14 @@ test.each(["startupProbe", "livenessProbe"])("the user's %s runs in `alive`, wit
   });
 });
 
+test("the user's readiness probe runs in `ready`, once, and keeps its time limit", () => {
+  const wrapped = { exec: { command: ["/redis-ha/bin/ready", "redis-cli", "ping"] }, timeoutSeconds: 1 };
+  for (const readinessProbe of [{ ...wrapped, exec: { command: ["redis-cli", "ping"] } }, wrapped]) {
+    const pod = injected(redisPod({ cluster: "cache" }, { containers: [{ name: "redis", image: "x", readinessProbe }] }));
+    expect(named(at(pod, "spec", "containers"), "redis")?.object.readinessProbe).toEqual(wrapped);
+  }
+});
+
 describe("command forms", () => {
   test.each([
     ["nothing", {}, undefined, undefined],

@@ -1,0 +1,35 @@
+/** A user's readiness probe must not keep a StatefulSet from starting the pods that a recovery waits for. */
+import { expect, test } from "vitest";
+import { SUPPORTED, serverBinary } from "../servers/supported.ts";
+import { Sandbox } from "./sandbox.ts";
+import { until } from "./wait.ts";
+
+const FAILS = ["sh", "-c", "exit 3"];
+
+test.concurrent.for(SUPPORTED)("%s: the probe counts unless a new server awaits its master", async (name, { onTestFinished }) => {
+  const sandbox = await Sandbox.make(await serverBinary(name), "dash");
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  const untilSkipped = () => until("a skipped probe", async () => (await pod.readinessProbe(...FAILS)) === 0);
+  const args = ["--replica-serve-stale-data", "no"];
+  pod.startRedis(args);
+  await untilSkipped();
+
+  await pod.call("replicaof", "no", "one");
+  expect(await pod.readinessProbe(...FAILS)).toBe(3);
+  expect(await pod.readinessProbe("sh", "-c", 'test "$1" = "two words"', "sh", "two words")).toBe(0);
+  expect(await pod.readinessProbe("no-such-program")).toBe(127);
+
+  await until("the watcher", async () => (await pod.redis.log()).includes("this server is the master"));
+  await pod.call("replicaof", pod.ip, "1");
+  expect((await pod.call("ping"))[0]).toMatch(/^MASTERDOWN/);
+  expect(await pod.readinessProbe(...FAILS), "a replica that has lost its master").toBe(3);
+
+  pod.kill();
+  await pod.redis.ended;
+  pod.startRedis(args);
+  await untilSkipped();
+  pod.kill();
+  await pod.redis.ended;
+  expect(await pod.readinessProbe(...FAILS), "without a server").toBe(3);
+});
