@@ -219,7 +219,10 @@ export const SCALE_TO_ONE: Step = {
 /** An OrderedReady StatefulSet must delete its last pod first, whichever other pod is not ready. */
 async function putMasterBehindUnreadyPod(life: Life): Promise<void> {
   const [middle, last] = [1, 2].map((ordinal) => `${life.application.name}-${ordinal}`);
-  if ((await life.servingPod()) !== last) await expectSuccess(life.redisHa("switchover", "--to", last, "--yes"));
+  // The other applications' pods end meanwhile. The command refuses while that load makes the sentinels answer late.
+  await life.until(`the master ${last}`, async () => {
+    if ((await life.servingPod()) !== last) await expectSuccess(life.redisHa("switchover", "--to", last, "--yes"));
+  });
   await life.world.k8s.kubectl(["-n", life.namespace, "exec", middle, "-c", "redis", "--", "touch", MAINTENANCE_FILE]);
   await life.until("one unready pod", async () => expect((await life.pods()).map(isReady)).toEqual([true, false, true]));
 }
