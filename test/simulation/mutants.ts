@@ -251,6 +251,8 @@ export const MUTANTS: readonly Mutant[] = [
         "const message = [peer.ip, peer.port, peer.runId, epoch, context.links.masterName, master.ip, master.port, epoch];",
         "const message = [peer.ip, peer.port, peer.runId, 0, context.links.masterName, master.ip, master.port, 0];",
       ),
+      // Otherwise the handlers notice that their hello has no effect, and use Sentinel's commands.
+      change("handlers/act/hello.ts", "note(answer.master.configEpoch >= epoch, published)", "note(true, published)"),
     ],
   },
   {
