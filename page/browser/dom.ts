@@ -1,6 +1,6 @@
 /**
  * A minimal virtual DOM. `render` reuses existing elements, so they keep their focus, selection and scroll position.
- * The exception is an element that `render` must move, because the order changed or an earlier sibling was removed.
+ * The exception is an element that `render` must move, because the order changed or a text before it was removed.
  */
 
 export type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -45,9 +45,12 @@ export function render(parent: Element, wanted: readonly (Piece | string)[]): vo
     const key = kept.get(element)?.key;
     if (key !== undefined) reusable.set(key, [...(reusable.get(key) ?? []), element]);
   }
+  const elements = wanted.map((piece) => (typeof piece === "string" ? undefined : elementFor(piece, reusable)));
+  // These go first. Otherwise the elements after them would have to move, and would lose the focus.
+  for (const unwanted of [...reusable.values()].flat()) unwanted.remove();
   let place: ChildNode | null = parent.firstChild;
-  for (const piece of wanted) {
-    const node: ChildNode = typeof piece === "string" ? textAt(place, piece) : elementFor(piece, reusable);
+  for (const [at, piece] of wanted.entries()) {
+    const node: ChildNode = elements[at] ?? textAt(place, String(piece));
     if (node === place) place = place.nextSibling;
     else parent.insertBefore(node, place);
     if (typeof piece !== "string" && node instanceof Element) update(node, piece);

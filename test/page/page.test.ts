@@ -195,6 +195,21 @@ test("a closed section and the focus stay as they are when new data arrives", as
   await close();
 });
 
+test("the focus stays when a warning above it ends", async () => {
+  await app.close();
+  feed = sampleFeed(start - 60_000);
+  await serve();
+  const { page, close } = await openPage(browser, `${address}#/shop/cache`);
+  const warning = page.getByText("has not read the group since");
+  await warning.waitFor();
+  await page.locator(".change summary").first().focus();
+  // A time in the future, so that the facts are fresh however slow the browser is.
+  feed.step(start + 60_000);
+  await warning.waitFor({ state: "detached" });
+  expect(await page.evaluate("document.activeElement.tagName")).toBe("SUMMARY");
+  await close();
+});
+
 test("the page says that the connection is lost, and continues when the server is back", async () => {
   const { page, close } = await openPage(browser, `${address}#/shop/cache`);
   await page.waitForSelector(".pill.ok");
