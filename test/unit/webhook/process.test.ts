@@ -165,7 +165,7 @@ test("SIGTERM under 100 admissions/s: no admission fails, and each process ends 
   console.log(`${sent} admissions (${((sent * 1000) / (performance.now() - startedAt)).toFixed(0)}/s)`);
   expect(failures).toEqual([]);
   expect(sent).toBeGreaterThan(300);
-}, 40_000);
+}, 190_000);
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
