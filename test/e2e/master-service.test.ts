@@ -111,6 +111,21 @@ test("another program resets the selector again and again: it is repaired, count
     expect(repairs.every(({ message }) => message.includes("--show-managed-fields"))).toBe(true);
     return repairs.reduce((sum, { count }) => sum + count, 0);
   };
+  // As `helm upgrade` would, add a label to the selector. The master's pod does not have this label.
+  const addLabel = async (): Promise<void> => {
+    await k8s.kube.mergePatch(path, { spec: { selector: { component: "master" } } });
+    await waitUntil("the label to be removed", 5000, async () => {
+      const { spec } = await k8s.kube.get<Service>(path);
+      expect(Object.keys(spec?.selector ?? {}).sort()).toEqual([LABEL.cluster, LABEL.instance]);
+    });
+  };
+  const untilProgramIsNamed = (): Promise<void> =>
+    waitUntil("the program to be named", 5000, async () => {
+      const events = await eventsSoFar(k8s, group.namespace, "Service", "cache-master");
+      expect(events.map(({ message }) => message).join("\n")).toContain(
+        "redis-ha-test changed the selector of Service cache-master (component=master)",
+      );
+    });
 
   let resets = 0;
   await withoutSelectorWebhook(k8s, group.namespace, "cache-master", async () => {
@@ -118,17 +133,11 @@ test("another program resets the selector again and again: it is repaired, count
     await waitUntil("the Event about the repair", 5000, async () => expect(await countEvents()).toBeGreaterThan(0));
     expect((await group.master()).name).toBe(name);
 
-    // As `helm upgrade` would, add a label to the selector. The master's pod does not have this label.
-    await k8s.kube.mergePatch(path, { spec: { selector: { component: "master" } } });
-    await waitUntil("the label to be removed", 5000, async () => {
-      const { spec } = await k8s.kube.get<Service>(path);
-      expect(Object.keys(spec?.selector ?? {}).sort()).toEqual([LABEL.cluster, LABEL.instance]);
-    });
-    await waitUntil("the program to be named", 5000, async () => {
-      const events = await eventsSoFar(k8s, group.namespace, "Service", "cache-master");
-      expect(events.map(({ message }) => message).join("\n")).toContain(
-        "redis-ha-test changed the selector of Service cache-master (component=master)",
-      );
+    await addLabel();
+    // The slower replica may still retry the first repair. That retry removes the label too, and is no new repair.
+    await untilProgramIsNamed().catch(async () => {
+      await addLabel();
+      await untilProgramIsNamed();
     });
 
     const until = performance.now() + RESETS_MS;
