@@ -33,6 +33,8 @@ export function forChosen<Case>(
 ): (title: string, ...rest: [body: unknown] | [options: TestOptions, body: unknown]) => void {
   return (title, ...rest) => {
     const [options, body] = rest.length === 2 ? rest : [{}, rest[0]];
+    // Vitest would list such a test as "todo", and never run it.
+    if (typeof body !== "function") throw new Error(`"${title}": the function must come last; put { timeout } before it`);
     for (const one of cases) {
       // An option, because `describe.for` ignores a `runIf` or `skip` before it.
       const skip = isChosen(one) ? {} : { skip: true };

@@ -121,6 +121,7 @@ async function startGroup(workload: Workload): Promise<Pod> {
 
 forChosen(test, CASES, (one) => ALL || one === CASES[0])(
   "%s, %s: an adoption, a hand-over, a failover and a total outage",
+  { timeout: TEST_MS },
   async ([refusal, version]) => {
     refuseHellos(() => refusal);
     await Workload.run(version, async (workload) => {
@@ -154,7 +155,6 @@ forChosen(test, CASES, (one) => ALL || one === CASES[0])(
       expect(await recovered.call("set", "after", "1")).toEqual(["OK"]);
     });
   },
-  TEST_MS,
 );
 
 test.runIf(ALL).each(CASES)(
