@@ -54,9 +54,9 @@ test.for(["kube-proxy", "stateless"] as const)("translation by %s", { timeout: 4
     const { stdout } = await k8s.kubectl(["-n", SYSTEM, "logs", ...agents]);
     const lines = stdout.split("\n").filter((line) => line.includes(`"pod":"${lost}"`));
     const sockets = lines.reduce((sum, line) => sum + Number(JSON.parse(line).socket), 0);
-    // The subscriber sends nothing, so only the agent can have ended it. The other two may have sent a command to the dead
-    // master. The new master resets such a connection at its next retransmission, which can come before the agent's sweep.
-    expect(sockets).toBeGreaterThanOrEqual(1);
+    // Only the agent can have ended the subscriber and the BLPOP. But without conntrack, a BLPOP that was sent to the dead master
+    // is retransmitted to the new one, whose reset can come before the agent's sweep.
+    expect(sockets).toBeGreaterThanOrEqual(translation === "stateless" ? 1 : 2);
   });
   await untilWebhookAnswers(k8s);
 });
