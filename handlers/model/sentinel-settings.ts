@@ -1,4 +1,4 @@
-import type { GroupFacts } from "../../model/facts.ts";
+import type { GroupFacts, Monitored } from "../../model/facts.ts";
 import { redisMembers, sentinelsThatRan } from "../../model/members.ts";
 import type { SentinelSettings } from "../../model/plan.ts";
 
@@ -14,6 +14,18 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
     failoverTimeoutMs: facts.settings.failoverTimeoutMs,
     parallelSyncs: facts.settings.parallelSyncs ?? Math.max(1, replicas),
   };
+}
+
+/**
+ * The quorum for a sentinel that already watches the master. The default falls only as that sentinel forgets its peers.
+ * Until then it needs their majority for an election anyway, and they or their replacements vote for anyone who asks. A lower
+ * quorum would only let it replace a master that they still reach (docs/design/voters.md).
+ */
+export function quorumFor(facts: GroupFacts, has: Monitored, wanted: SentinelSettings): number {
+  if (facts.settings.quorum !== undefined) return wanted.quorum;
+  const majorityOfKnown = Math.floor((has.sentinels.length + 1) / 2) + 1;
+  const kept = Math.min(has.quorum, majorityOfKnown);
+  return Math.max(wanted.quorum, kept);
 }
 
 /**

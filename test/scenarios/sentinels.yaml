@@ -362,6 +362,42 @@ the quorum stays while the sentinels of deleted pods still vote:
       sentinels: { b: null, c: null }
       plan: [set at a quorum=1]
 
+the quorum falls only after the sentinel has forgotten its deleted peers:
+  about: their replacements inherit their votes, and would elect a sentinel that alone has lost the master
+  show: [set-sentinel]
+  rounds:
+    - redis: { a: master 1000 }
+      pods: { a: slot=0 }
+      sentinels: { a: "a 7 quorum=2 dead-peers=10.9.0.1,10.9.0.2" }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 6s
+      when: it has been reset
+      sentinels: { a: a 7 quorum=2 }
+      plan: [set at a quorum=1]
+
+after a scale-down from five, each sentinel gets the lower quorum once it counts three:
+  about: dead peers keep a quorum, but never raise it
+  show: [set-sentinel]
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      pods: { a: slot=0, b: slot=1, c: slot=2 }
+      sentinels:
+        a: a 7 quorum=3
+        b: "a 7 quorum=3 dead-peers=10.9.0.1,10.9.0.2"
+        c: "a 7 quorum=2 dead-peers=10.9.0.1,10.9.0.2"
+      service: { selects: a, record: a epoch 7 }
+      plan: [set at a quorum=2]
+
+a quorum that the user lowers applies at once:
+  show: [set-sentinel]
+  rounds:
+    - settings: { quorum: 1 }
+      redis: { a: master 1000 }
+      sentinels: { a: "a 7 quorum=2 dead-peers=10.9.0.1,10.9.0.2" }
+      service: { selects: a, record: a epoch 7 }
+      plan: [set at a quorum=1]
+
 outdated sentinels get the address of the lost master, so that they can report it as down:
   about: without them the group had no master for 60 s, until a replica noticed the loss (found by simulation, seed 3701656)
   rounds:

@@ -8,6 +8,12 @@ const SENTINELS = "handlers/policies/sentinels/sentinels.ts";
 
 export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
   {
+    name: "the quorum falls as soon as pods are gone",
+    law: "one sentinel does not replace a master that its peers reach",
+    plan: "peers-of-cut-off-sentinel-are-deleted.json",
+    changes: [change("handlers/model/sentinel-settings.ts", "Math.max(wanted.quorum, kept)", "wanted.quorum")],
+  },
+  {
     name: "a pod that has never started has a vote",
     law: "a group fails over in a stuck rollout",
     plan: "node-lost-in-stuck-rollout.json",

@@ -24,7 +24,7 @@ import { isClaim, REASON } from "../../../model/reasons.ts";
 import { usesHello } from "../../../model/servers/announcement.ts";
 import { listed } from "../../../model/text/short.ts";
 import { GUARD, SENTINELS } from "../../../model/timing.ts";
-import { wantedSettings } from "../../model/sentinel-settings.ts";
+import { quorumFor, wantedSettings } from "../../model/sentinel-settings.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { awaitedBeforeVoting, idleSentinels, mayOutvote } from "./new-voters.ts";
 import { sentinelIdOf } from "./sentinel-identity.ts";
@@ -174,7 +174,8 @@ export const sentinels: Policy = ({ facts, found, memory }): Step => {
       else actions.push({ kind: "hello", member, master: found.address, epoch: found.epoch });
     } else {
       const isSetByGuard = isExtendedByGuard(master, answersForMs) || isShortenedByGuard(master);
-      const settings = differing(master, isSetByGuard ? { ...wanted, downAfterMs: master.downAfterMs } : wanted);
+      const downAfterMs = isSetByGuard ? master.downAfterMs : wanted.downAfterMs;
+      const settings = differing(master, { ...wanted, downAfterMs, quorum: quorumFor(facts, master, wanted) });
       const periods = {
         ...(differs(sentinel.pingPeriodMs, SENTINELS.pingMs) ? { pingPeriodMs: SENTINELS.pingMs } : {}),
         ...(differs(sentinel.infoPeriodMs, SENTINELS.infoMs) ? { infoPeriodMs: SENTINELS.infoMs } : {}),
