@@ -242,10 +242,9 @@ export class SimPod implements PodState {
       // After SIGTERM the server saves its data, and answers no command meanwhile.
       const saves = redis.proc.alive && !redis.proc.frozen;
       const saveMs = saves && redis.disk.kind === "rdb" && redis.head.keys > 0 ? settings.diskMs : 0;
-      if (saves && saveMs === 0) redis.files.save();
       if (saveMs > 0) redis.proc.freeze("working");
       world.schedule(saveMs + 20 + world.random.next() * 50, () => {
-        if (saveMs > 0) redis.files.save();
+        if (saves) redis.files.save();
         redis.proc.kill();
         world.log(this.name, "has ended");
         world.schedule(100 + world.random.next() * 200, () => this.#end());
