@@ -40,6 +40,7 @@ const NEED_LINUX = [
   "webhook/{connections,handshakes,namespaces,slow-reviews,turns}",
   // They need /proc, script, flock and curl, or gcc.
   "handlers/tls-supervisor",
+  "kube/keep-alive",
   "cli/like-kubectl",
   "demo/download",
   "pool/grant",

@@ -24,6 +24,11 @@ export interface LineStream {
 }
 
 const NEWLINE = 0x0a;
+/**
+ * A quiet watch gets data only once a minute, so TCP must find a lost API server. After this time without data, Node lets the
+ * kernel send ten probes, one a second. The stream thus fails 14 s after the last sign of life.
+ */
+const KEEP_ALIVE_MS = 4000;
 
 /**
  * Calls `onLine` for each non-empty line, and resolves when the API server ends the stream. Rejects with a KubeError if
@@ -44,6 +49,7 @@ export async function streamLines(transport: Transport, stream: LineStream, budg
     const body = await errorBody(message, Math.min(openMs, stream.silentMs));
     throw errorFromAnswer(`GET ${stream.path.split("?")[0]}`, status, body, message.headers["retry-after"]);
   }
+  message.socket.setKeepAlive(true, KEEP_ALIVE_MS);
   stream.onOpen?.();
   await new Promise<void>((resolve, reject) => {
     const rejectWith = (error: unknown): void => {

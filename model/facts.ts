@@ -14,6 +14,7 @@ import type { CopyLoad, ServerMemory, Tuning } from "./servers/full-syncs.ts";
 import type { GuardReport } from "./servers/guard.ts";
 import type { GroupSettings } from "./settings/settings.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
+import type { FailedWrite, Rehearsal } from "./status/failed-writes.ts";
 import type { Reach } from "./status/unreached.ts";
 import type { SecretUsers, UsersFact, UsersProblem } from "./users/acl-users.ts";
 import type { UserRecord } from "./users/user-record.ts";
@@ -418,6 +419,14 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserS
   readonly outsiderSelector: Readonly<Record<string, string>> | undefined;
   /** undefined if the Service does not exist or is not known yet */
   readonly masterService: ServiceFact | undefined;
+  /** the further Services that should select the same pod as the master Service */
+  readonly followers?: readonly ServiceFact[];
+  /** why the type or the ports of the master Service keep clients from Redis; absent: they do not */
+  readonly serviceFlaw?: string | undefined;
+  /** the writes to the API server that go on failing; only the leader knows them */
+  readonly failedWrites?: readonly FailedWrite[];
+  /** the last dry run of a failover's patch; absent: this process does not lead */
+  readonly rehearsal?: Rehearsal | Unread | undefined;
   /** UIDs of the pods behind the master Service, from its EndpointSlices */
   readonly endpoints: readonly string[];
   /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */

@@ -76,6 +76,10 @@ export interface Memory extends CausesMemory, CopiesMemory {
   readonly promotionsTried: number;
   /** since when the selected master (`uid`) has been missing from the EndpointSlices; undefined: it is not missing */
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
+  /** since when a Service has not led to the confirmed master (`uid`), and how; undefined: all do, or there is no master */
+  readonly unrouted?: { readonly uid: string; readonly since: number; readonly how: string } | undefined;
+  /** the run ID of the master that was last made to give its role to the pod which the master Service selects */
+  readonly roleReturnedBy?: string | undefined;
   /**
    * Counts how often redis-ha has pointed the Service's selector at the current master. `at` is the time of the last
    * change. A `count` above 1 means that another program overwrites the selector.
@@ -145,6 +149,8 @@ export interface WantedChange {
   readonly cause: string;
   /** when the change was first wanted */
   readonly since: number;
+  /** when a round last held the change back, because no dry run of its patch had passed */
+  readonly heldBackAt?: number;
   /** when job workers were made to leave for this try of the change */
   readonly dismissedAt?: readonly number[];
 }

@@ -409,3 +409,6 @@ export const MAX_NAME_LENGTH = 253;
 
 /** The value of MARK.sentinelSlot on a pod that its group has written off, whether or not it has a sentinel. */
 export const LOST_SLOT = "lost";
+
+/** How many former masters the master Service stores. */
+export const HISTORY_LENGTH = 20;

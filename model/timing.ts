@@ -7,6 +7,8 @@
 export { ARCHIVING } from "./timing/archive.ts";
 // Connections to Redis and Sentinel, and how long the address of a pod stays trusted.
 export { ADDRESS, CONNECTION } from "./timing/connections.ts";
+// Writes to the API server that go on failing, and the rehearsal of a failover's patch.
+export { FAILED_WRITES, REHEARSAL } from "./timing/failed-writes.ts";
 // A group without a master: failover, recovery after a total outage, and the first master.
 export { BOOTSTRAP, FAILOVER, RECOVERY } from "./timing/failover.ts";
 // A full copy: how far ahead its memory is estimated, and when it is tried again.

@@ -52,6 +52,7 @@ const CI_ON_CLUSTER = [
   "planned-changes",
   "pod-name",
   "pool",
+  "refused-writes",
   "restart-empty",
   "rights",
   "slow-copies",

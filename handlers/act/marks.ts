@@ -11,9 +11,9 @@ import type { ClaimAction, MarkPodAction, MarkServiceAction, RecordClaimsAction,
 import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
 import type { RecordTuningAction } from "../../model/servers/full-sync-actions.ts";
 import { joinedClaimsText } from "../../model/volumes/joined-claims.ts";
+import { masterRecordOf } from "../model/route-patch.ts";
 import { haltText } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
-import { masterRecordOf } from "./route-service.ts";
 
 /** Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. */
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";

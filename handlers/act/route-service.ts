@@ -1,20 +1,20 @@
 /**
  * Changes the selector of the master Service and writes the master record, in one conditional patch. Retries until the
- * patch succeeds or the Service records a newer master. MAX_FAILURES and ROUTING.patchMs limit the retries.
+ * patch succeeds, is refused, or the Service records a newer master. MAX_FAILURES and ROUTING.patchMs limit the retries.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
-import type { Restoration } from "../../model/archive/restore.ts";
-import type { Address, GroupFacts, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
+import type { Address, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
 import { firstMasterMessage, nameAt } from "../../model/members.ts";
-import { MARK, REQUEST } from "../../model/names.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
 import { ROUTING } from "../../model/timing.ts";
-import { ownKeys, selectorPatch, whyNotRouted } from "../model/master-selector.ts";
-import { HISTORY_LENGTH, isOwn, serviceFact } from "../service/service-fact.ts";
+import { isVerdict } from "../model/api-answer.ts";
+import { whyNotRouted } from "../model/master-selector.ts";
+import { type ChangeDetails, type ChangeOfMaster, routePatch } from "../model/route-patch.ts";
+import { isOwn, serviceFact } from "../service/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
@@ -22,42 +22,6 @@ import { Late, Tries } from "./tries.ts";
 
 /** Give up after this many failed patches. A patch that is only slow (ROUTING.tryMs) does not count as failed. */
 const MAX_FAILURES = 6;
-
-export function masterRecordOf(pod: PodFact, epoch: number, reason: string, replid: string, since: string): MasterRecord {
-  return {
-    pod: pod.name,
-    uid: pod.uid,
-    instance: pod.instance,
-    ip: pod.ip ?? "",
-    ...(pod.volume === undefined ? {} : { volume: pod.volume, ...(pod.owner === undefined ? {} : { owner: pod.owner }) }),
-    epoch,
-    since,
-    reason,
-    ...(replid === "" ? {} : { replid }),
-  };
-}
-
-/**
- * Whether this change of master fulfils a user's hand-over request. Returns false if the user asked for a different pod
- * of the group. The caller removes a fulfilled request, so that the next round starts no second hand-over.
- */
-function fulfilsRequest(facts: GroupFacts, service: ServiceFact, master: PodFact): boolean {
-  const asked = service.requests.handover;
-  if (asked === undefined || service.record === undefined || service.record.uid === master.uid) return false;
-  return !facts.members.some(({ pod }) => pod.name === asked && pod.uid !== master.uid);
-}
-
-interface ChangeDetails {
-  /** the restore that ends with this change */
-  readonly ends?: Restoration | undefined;
-  readonly cause?: string | undefined;
-  readonly tookMs?: number | undefined;
-}
-
-const forHistory = ({ cause, tookMs }: ChangeDetails): Pick<MasterRecord, "cause" | "tookMs"> => ({
-  ...(cause === undefined ? {} : { cause }),
-  ...(tookMs === undefined ? {} : { tookMs }),
-});
 
 /**
  * Points the master Service to `pod` and writes the master record. Returns `refused` if another pod was recorded with a
@@ -71,94 +35,85 @@ export async function writeRoute(
   replid: string,
   details: ChangeDetails = {},
 ): Promise<ActResult> {
+  const change = { ...details, pod, epoch, reason, replid, since: new Date().toISOString() };
   const tries = new Tries<Service>();
-  return await patchUntilTaken(context, tries, { pod, epoch, reason, replid }, details).finally(() => tries.stop());
+  const end = await patchUntilTaken(context, tries, change).finally(() => tries.stop());
+  if ("outcome" in end) return end;
+  // The promotion cannot report the first master reliably, because its process may exit or lose the Lease before this patch.
+  if (end.mayBeOwn && end.record.reason === REASON.Bootstrapped && end.record.since === change.since)
+    context.say(REASON.Bootstrapped, firstMasterMessage(pod));
+  return DONE;
 }
 
-async function patchUntilTaken(
-  { kube, group, facts, learnService, say }: ActContext,
-  tries: Tries<Service>,
-  { pod, epoch, reason, replid }: Pick<RouteAction, "pod" | "epoch" | "reason" | "replid">,
-  details: ChangeDetails,
-): Promise<ActResult> {
-  const { ends } = details;
-  let service: ServiceFact | undefined = facts.masterService;
+/** The Service leads to the pod. */
+interface Taken {
+  readonly record: MasterRecord;
+  /** a try of this process has succeeded, or had no clear result */
+  readonly mayBeOwn: boolean;
+}
+
+const GONE = "the master Service is gone";
+
+async function patchUntilTaken(context: ActContext, tries: Tries<Service>, change: ChangeOfMaster): Promise<Taken | ActResult> {
+  const { kube, group, facts, learnService } = context;
+  let service = facts.masterService;
   if (service === undefined) return refused("the master Service does not exist yet");
   const path = PATH.services(group.namespace, service.name);
-  let problem = "";
-  const startedAt = performance.now();
-  const began = new Date().toISOString();
-  /** Whether a try had no clear result: the API server may have applied its patch. */
-  let unsure = false;
-  // `done` emits the notice Bootstrapped if this call recorded the group's first master. The promotion step cannot emit
-  // the notice reliably, because the handlers process that promotes may exit or lose the Lease before this patch.
-  const done = (taken: MasterRecord, byThisProcess = unsure): ActResult => {
-    if (byThisProcess && taken.reason === REASON.Bootstrapped && taken.since === began)
-      say(REASON.Bootstrapped, firstMasterMessage(pod));
-    return DONE;
-  };
+  const options = { timeoutMs: ROUTING.patchMs, signal: tries.signal };
+  const deadline = performance.now() + ROUTING.patchMs;
   let failures = 0;
-  for (let attempt = 0; failures < MAX_FAILURES && performance.now() - startedAt < ROUTING.patchMs; attempt += 1) {
-    if (service === undefined) return failed("the master Service is gone");
-    const before = service.record;
-    if (before !== undefined && before.epoch > epoch && before.uid !== pod.uid && attempt > 0)
-      return refused(`the Service already records epoch ${before.epoch}`);
-    // Another handlers replica, or an earlier try, has already updated the Service. Keep the recorded reason and time.
-    if (attempt > 0 && before !== undefined && isRouted(service, group, pod, epoch)) return done(before);
-    // Keep `reason` and `since` if this pod is already recorded as master. If the record is only a claim (the pod was
-    // chosen as first master), this patch makes it the first real record.
-    const same = ends === undefined && before !== undefined && before.uid === pod.uid && !isClaim(before);
-    const first = ends === undefined && before?.uid === pod.uid && !same;
-    const change = same ? before : { ...details, reason: first ? REASON.Bootstrapped : reason, since: began };
-    const record = { ...masterRecordOf(pod, epoch, change.reason, replid, change.since), ...forHistory(change) };
-    const history =
-      before === undefined || before.uid === pod.uid ? service.history : [before, ...service.history].slice(0, HISTORY_LENGTH);
-    const patch = {
-      metadata: {
-        resourceVersion: service.resourceVersion,
-        annotations: {
-          [MARK.master]: JSON.stringify(record),
-          [MARK.history]: JSON.stringify(history),
-          ...(fulfilsRequest(facts, service, pod) ? { [REQUEST.handover]: null } : {}),
-          ...(service.requests.promote === pod.name ? { [REQUEST.promote]: null } : {}),
-          ...endOfRestore(ends),
-        },
-      },
-      // Send clients to a new master even before its pod is Ready (law 4 in docs/principles.md). A Service that was
-      // taken over from a user may not have publishNotReadyAddresses yet.
-      spec: {
-        selector: selectorPatch(group.cluster, pod.instance, service.selector, ownKeys(service, pod)),
-        publishNotReadyAddresses: true,
-      },
-    };
-    try {
-      const options = { timeoutMs: ROUTING.patchMs, signal: tries.signal };
-      learnService(await tries.add(kube.mergePatch<Service>(path, patch, options), ROUTING.tryMs));
-      return done(record, true);
-    } catch (error) {
-      problem = messageOf(error);
-      if (isNotFound(error)) return failed("the master Service is gone");
-      const late = error instanceof Late;
-      if (!late) failures += 1;
-      if (!isConflict(error)) unsure = true;
-      if (!late && !isConflict(error)) await sleep(waitAfter(error, failures));
-      // Read the Service again for the retry. After an unanswered patch, use a short timeout: the connection may be
-      // dead.
-      service = await kube
-        .get<Service>(path, { timeoutMs: late ? ROUTING.readAfterTryMs : ROUTING.tryMs })
-        .then((found) => {
-          learnService(found);
-          // Another Service may have taken the name meanwhile.
-          return isOwn(found, group) ? serviceFact(found) : undefined;
-        })
-        .catch(() => service);
-    }
+  let mayBeOwn = false;
+  for (;;) {
+    const { record, patch } = routePatch(facts, service, change);
+    const error: unknown = await tries
+      .add(kube.mergePatch<Service>(path, patch, options), ROUTING.tryMs)
+      .then(learnService, asIs);
+    if (error === undefined) return { record, mayBeOwn: true };
+    if (isNotFound(error)) return failed(GONE);
+    if (!(error instanceof Late)) failures += 1;
+    mayBeOwn ||= !isConflict(error);
+    service = await readAgain(context, service, error, failures);
+    if (service === undefined) return failed(GONE);
+    const settled = settledMeanwhile(service, group, change, mayBeOwn);
+    if (settled !== undefined) return settled;
+    if (isVerdict(error) || failures >= MAX_FAILURES || performance.now() >= deadline) return failed(messageOf(error));
   }
-  return service?.record !== undefined && isRouted(service, group, pod, epoch) ? done(service.record) : failed(problem);
 }
 
-const endOfRestore = (ends: Restoration | undefined): Record<string, string | null> =>
-  ends === undefined ? {} : { [MARK.restoration]: JSON.stringify(ends), [REQUEST.promote]: null };
+const asIs = (error: unknown): unknown => error;
+
+/** Waits as long as the error demands, and returns the Service for the next try; undefined: it is no longer the group's. */
+async function readAgain(
+  { kube, group, learnService }: ActContext,
+  known: ServiceFact,
+  error: unknown,
+  failures: number,
+): Promise<ServiceFact | undefined> {
+  const isLate = error instanceof Late;
+  if (!isLate && !isConflict(error) && !isVerdict(error)) await sleep(waitAfter(error, failures));
+  try {
+    // After an unanswered patch, use a short timeout: the connection may be dead.
+    const timeoutMs = isLate ? ROUTING.readAfterTryMs : ROUTING.tryMs;
+    const found = await kube.get<Service>(PATH.services(group.namespace, known.name), { timeoutMs });
+    learnService(found);
+    return isOwn(found, group) ? serviceFact(found) : undefined;
+  } catch {
+    return known;
+  }
+}
+
+/** Returns the end of the retries if another process or an earlier try has updated the Service. Its record then stays. */
+function settledMeanwhile(
+  service: ServiceFact,
+  group: GroupId,
+  { pod, epoch }: ChangeOfMaster,
+  mayBeOwn: boolean,
+): Taken | ActResult | undefined {
+  const { record } = service;
+  if (record === undefined) return undefined;
+  if (record.epoch > epoch && record.uid !== pod.uid) return refused(`the Service already records epoch ${record.epoch}`);
+  return isRouted(service, group, pod, epoch) ? { record, mayBeOwn } : undefined;
+}
 
 function waitAfter(error: unknown, failures: number): number {
   const asked = error instanceof KubeError ? error.retryAfterMs : undefined;

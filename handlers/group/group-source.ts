@@ -1,4 +1,5 @@
 /** Gives each group's loop its own data from the Kubernetes watches that all groups share. */
+
 import type { Kube } from "../../kube/client.ts";
 import type { MemoryBudget } from "../../kube/limits/memory-budget.ts";
 import { areCostly, selects } from "../../kube/selector.ts";
@@ -22,6 +23,7 @@ import { budgetFacts } from "../owned/budget-facts.ts";
 import { isSecondName, withTakenService } from "../owned/existing-service.ts";
 import { masterServiceNames } from "../owned/master-service.ts";
 import { networkPolicyFacts } from "../owned/network-policy.ts";
+import { MAX_FORMER } from "../owned/service-repairs.ts";
 import { askSlices, EndpointsView } from "../service/endpoints-view.ts";
 import { isOwn, serviceFact } from "../service/service-fact.ts";
 import { addressState } from "../watch/address-state.ts";
@@ -124,6 +126,15 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       return names.find((name) => service(name) !== undefined) ?? names[0];
     },
   );
+  const formerMasterServices = (): Service[] =>
+    indexes
+      .servicesOf(`${namespace}/${cluster}`)
+      .filter(({ metadata }) => metadata?.name !== master())
+      .filter(
+        ({ metadata }) =>
+          [MARK.master, MARK.follows].some((key) => metadata?.annotations?.[key] !== undefined) ||
+          isSecondName(metadata?.name, settings(), facts()),
+      );
   return {
     pods: facts,
     nodes: () => nodes.all(),
@@ -179,15 +190,14 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
       const found = service(name);
       return found === undefined ? undefined : readService(found);
     },
-    formerMasterServices: () =>
-      indexes
-        .servicesOf(`${namespace}/${cluster}`)
-        .filter(({ metadata }) => metadata?.name !== master())
-        .filter(
-          ({ metadata }) =>
-            [MARK.master, MARK.follows].some((key) => metadata?.annotations?.[key] !== undefined) ||
-            isSecondName(metadata?.name, settings(), facts()),
-        ),
+    formerMasterServices,
+    followers: memoizeByVersion(
+      () => podsVersion() + services.changes,
+      () =>
+        formerMasterServices()
+          .slice(0, MAX_FORMER)
+          .flatMap((follower) => readService(follower) ?? []),
+    ),
     learnService: (answer) => services.learn(answer),
     askEndpoints: () => {
       if (askingEndpoints) return;

@@ -9,6 +9,7 @@ import { freshMemory, type Memory } from "../../model/memory.ts";
 import { masterName } from "../../model/names.ts";
 import type { Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
+import type { FailedWrite } from "../../model/status/failed-writes.ts";
 import { mergeTimelines, type Timeline } from "../../model/status/timeline.ts";
 import { ARCHIVING, FAILOVER, ROUTINE, ROUTING } from "../../model/timing.ts";
 import { pauseState } from "../act/pause.ts";
@@ -18,12 +19,16 @@ import { lookUpStillServing } from "../lookups/still-serving.ts";
 import { separateLost } from "../model/lost-pods.ts";
 import { GroupLinks } from "../observe/group-links.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
+import { unusable } from "../owned/master-service.ts";
 import { decide } from "../policies/decide.ts";
 import { leavingMaster } from "../policies/workloads/leaving.ts";
 import { SecretUsersReader } from "../secrets/secret-users.ts";
 import { userServices } from "../service/user-service.ts";
 import { CarryOut } from "./carry-out.ts";
 import { Comparisons } from "./comparisons.ts";
+import { failedWriteNotices } from "./failed-write-notices.ts";
+import { FailedWrites } from "./failed-writes.ts";
+import { installationOf } from "./missing-rights.ts";
 import { GroupNotifier } from "./notifier.ts";
 import { GroupObjects } from "./objects.ts";
 import { type FoundOutside, Outsiders } from "./outsiders.ts";
@@ -51,6 +56,7 @@ const LOADING_ROUND_MS = 200;
 
 export class Group {
   readonly #options: GroupOptions;
+  readonly #failedWrites: FailedWrites;
   readonly #links: GroupLinks;
   readonly #hints = new SentinelHints();
   readonly #notifier: GroupNotifier;
@@ -76,7 +82,9 @@ export class Group {
   /** the last plan, without its actions: they refer to the round's facts, and would keep those in memory */
   #plan: Plan | undefined;
 
-  constructor(options: GroupOptions) {
+  constructor(given: GroupOptions) {
+    this.#failedWrites = new FailedWrites(() => given.source.leading());
+    const options = { ...given, kube: this.#failedWrites.watching(given.kube), failedWrites: this.#failedWrites };
     this.#options = options;
     this.#memory = freshMemory(steadyNow());
     this.#links = new GroupLinks({
@@ -101,6 +109,7 @@ export class Group {
     this.#userKeeper = new UserKeeper(options, this.#notifier, () => this.wake());
     this.#withLookups = groupLookups({
       ...options,
+      wake: () => this.wake(),
       listReplicas: async (uid) => (await this.#links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
     });
     this.#carryOut = new CarryOut({
@@ -146,6 +155,7 @@ export class Group {
       group,
       plan: this.#plan,
       facts: this.#facts,
+      at: steadyNow(),
       halted: this.#objects.halted ?? this.#objects.tls.halted,
       plainPod: this.#plainPod,
       standing: this.#notifier.standing,
@@ -207,6 +217,7 @@ export class Group {
     const pods = source.pods();
     const settings = source.settings();
     this.#options.pools?.look(() => this.wake());
+    this.#reportFailedWrites(pods);
     if (!(await this.#prepare(pods, settings)) || this.#rounds.isStopped) {
       // A halted group must not keep its connections to pods that are gone.
       this.#links.closeUnused(pods);
@@ -257,6 +268,13 @@ export class Group {
     metrics.loopSeconds.observe({ phase: "act" }, (performance.now() - acting) / 1000);
   }
 
+  /** No policy does this, because a refused Secret or Service can leave the group without facts. */
+  #reportFailedWrites(pods: readonly PodFact[]): void {
+    const isOfPod = ({ purpose }: FailedWrite): boolean => purpose === "pod" || purpose === "eviction";
+    this.#failedWrites.forget((write) => pods.length === 0 || (isOfPod(write) && !pods.some(({ name }) => name === write.name)));
+    this.#notifier.replace("write", failedWriteNotices(this.#failedWrites.lasting(), installationOf(this.#options)));
+  }
+
   #dropStaleFacts(): void {
     this.#facts &&= withCurrentPodsAndLinks(this.#facts, this.#options.source.pods(), this.#links);
   }
@@ -268,7 +286,8 @@ export class Group {
   #endWithoutFacts(): void {
     const { source } = this.#options;
     const masterService = source.masterService(source.masterServiceName());
-    this.#facts &&= { ...this.#facts, settings: source.settings(), masterService, endpoints: source.endpoints.pods() };
+    const followers = source.followers?.() ?? [];
+    this.#facts &&= { ...this.#facts, settings: source.settings(), masterService, followers, endpoints: source.endpoints.pods() };
     this.#dropStaleFacts();
   }
 
@@ -302,6 +321,7 @@ export class Group {
   ): GroupFacts {
     const { source, group } = this.#options;
     const at = steadyNow();
+    const service = source.service(source.masterServiceName());
     const facts: GroupFacts = {
       group,
       at,
@@ -315,6 +335,9 @@ export class Group {
       hasPassword: this.#links.password !== undefined,
       loginsPending: this.#objects.passwords.areLoginsPending(members, this.#links),
       masterService,
+      followers: source.followers?.() ?? [],
+      serviceFlaw: service && unusable(service, source.pods()),
+      failedWrites: this.#failedWrites.lasting(),
       userServices: userServices(source.services?.() ?? []),
       endpoints: source.endpoints.pods(),
       proxiesFreeInMs: source.proxiesFreeInMs(),

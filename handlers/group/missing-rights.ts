@@ -19,15 +19,35 @@ export function missingRight(error: unknown, options: GroupOptions): Notice | un
   if (!lacksRight(error)) return undefined;
   const secret = refusedSecret(error);
   if (secret !== undefined) return missingSecretRight(secret, options);
-  const { namespace } = options.group;
-  const [, verb = "", resource = ""] = / cannot (\w+) resource "([\w/]+)"/.exec(error.message) ?? [];
-  const command =
-    options.handlersFor === undefined ? ADVICE.grantNamespace(namespace, options.handlersNamespace).text : INSTALL_AGAIN;
+  return missingRightIn(error.message, installationOf(options));
+}
+
+/** What the advice about a refused request must know of the handlers and the group. */
+export interface Installation extends Pick<GroupOptions, "group" | "handlersNamespace" | "handlersFor"> {
+  /** the name of the handlers' ServiceAccount */
+  readonly account: string;
+}
+
+export const installationOf = ({ group, handlersNamespace, handlersFor }: GroupOptions): Installation => ({
+  group,
+  handlersNamespace,
+  handlersFor,
+  account: handlersAccount(handlersFor),
+});
+
+/** Returns the notice about the RBAC right that an answer of the API server names, or undefined if it names none. */
+export function missingRightIn(answer: string, { group, handlersNamespace, handlersFor }: Installation): Notice | undefined {
+  const { namespace } = group;
+  const [, verb, resource] = / cannot (\w+) resource "([\w/]+)"/.exec(answer) ?? [];
+  if (verb === undefined) return undefined;
+  const command = handlersFor === undefined ? ADVICE.grantNamespace(namespace, handlersNamespace).text : INSTALL_AGAIN;
   return {
     reason: REASON.RightsMissing,
     message: `redis-ha has no right to ${verb} ${resource} in namespace ${namespace}. An administrator can grant it: ${command}`,
   };
 }
+
+export const isRefusedRead = (error: unknown): boolean => lacksRight(error) && / cannot (get|list) /.test(error.message);
 
 /** Returns the name of the Secret or ConfigMap that redis-ha was forbidden to read, or undefined for any other error. */
 export const refusedSecret = (error: unknown): string | undefined =>

@@ -97,6 +97,14 @@ export class GroupNotifier {
     this.#send(reason, message, led || EVENT_FROM_ANY_PROCESS.has(reason));
   }
 
+  /** Makes `notices`, by their subjects, the only conditions of a topic. */
+  replace(topic: string, notices: ReadonlyMap<string, Notice>): void {
+    const byKey = new Map([...notices].map(([subject, notice]) => [keyOf(notice.reason, `${topic}/${subject}`), notice]));
+    for (const key of this.#reported.keys())
+      if (key.includes(`${BETWEEN}${topic}/`) && !byKey.has(key)) this.#reported.delete(key);
+    for (const [subject, notice] of notices) this.raise(notice, `${topic}/${subject}`);
+  }
+
   /** Ends a condition. If it comes back, it is reported again. */
   clear(reason: Reason, subject?: string): void {
     this.#reported.delete(keyOf(reason, subject));

@@ -20,7 +20,7 @@ import { GroupSecret } from "../secrets/secret.ts";
 import { SystemSecret } from "../secrets/system-secret.ts";
 import { invalidSettingsNotice } from "../watch/valid-settings.ts";
 import { answerMisplacedRequests } from "./misplaced-requests.ts";
-import { missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
+import { isRefusedRead, missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
 import type { GroupNotifier } from "./notifier.ts";
 import { refuseRequests } from "./refused-requests.ts";
 import type { GroupOptions } from "./source.ts";
@@ -169,9 +169,11 @@ export class GroupObjects {
       const right = missingRight(error, this.#options);
       // Pass a subject (the group's name), so that the notice is reported only once. The notifier forgets notices
       // without a subject after each round.
-      if (right !== undefined && refusedSecret(error) === undefined) this.#notifier.raise(right, group.cluster);
+      // A refused write is reported with all others (failed-writes.ts).
+      if (right !== undefined && refusedSecret(error) === undefined && isRefusedRead(error))
+        this.#notifier.raise(right, group.cluster);
       if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
-      this.#notifier.logFailure("the Secret or the Services of the group could not be read or created", {
+      this.#notifier.logFailure("the Secret of the group could not be read or created", {
         err: messageOf(error),
       });
       return this.passwordKnown;

@@ -6,6 +6,7 @@ import type { ClaimFact, GroupFacts, GroupId, PodFact, ServiceFact } from "../..
 import type { Notice, Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { FailedCreate } from "../../model/status/causes.ts";
+import type { FailedWrite } from "../../model/status/failed-writes.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
 import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
@@ -43,6 +44,8 @@ export interface GroupSource {
   masterService(name: string): ServiceFact | undefined;
   /** the group's earlier master Services, left over from a change of the annotation `master-service`, and those that follow */
   formerMasterServices(): Service[];
+  /** the result of `formerMasterServices()`, converted to facts; at most as many as one round repairs */
+  followers?(): readonly ServiceFact[];
   /** other groups of the namespace that want the same name for their master Service */
   rivals(name: string): Rival[];
   /** whether a pod of the group has all of these labels */
@@ -91,6 +94,8 @@ export interface GroupOptions {
   readonly handlersFor?: string | undefined;
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
+  /** has the failures of the writes through `kube` */
+  readonly failedWrites?: { forget(isNeedless: (write: FailedWrite) => boolean): void };
   readonly pools?: Pools;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
@@ -114,6 +119,8 @@ export interface GroupView {
   readonly group: GroupId;
   readonly plan: Plan | undefined;
   readonly facts: GroupFacts | undefined;
+  /** when this view was made, by the clock of `GroupFacts.at`. A round that waits for the API server has older facts */
+  readonly at?: number;
   /** why redis-ha cannot manage the group, such as an unknown password; absent: nothing prevents it */
   readonly halted?: Notice | undefined;
   /** while `halted`: the plain Redis that still runs */

@@ -4,7 +4,7 @@
  */
 import { steadyNow } from "../../model/clock.ts";
 import { TokenBucket } from "../../model/limits/token-bucket.ts";
-import { ROUTINE } from "../../model/timing.ts";
+import { REHEARSAL, ROUTINE } from "../../model/timing.ts";
 import { Batches } from "./batches.ts";
 import { FirstRounds } from "./first-rounds.ts";
 
@@ -47,6 +47,8 @@ export class Schedule {
   /** limits how many rounds start in one iteration of the event loop; also applies to rounds that an event starts */
   readonly batches = new Batches();
   readonly first = new FirstRounds();
+  /** limits the routine dry runs of all groups (lookups/rehearsal.ts) */
+  readonly rehearsals = new TokenBucket(REHEARSAL.pace);
   readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
 
   /** Queues `start`, and calls it when its turn comes. With few groups, there is no wait. */

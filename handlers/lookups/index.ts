@@ -1,4 +1,5 @@
-/** The table of a group's lookups. A calm group of several pods needs none of its own. */
+/** The table of a group's lookups. A calm group of several pods needs only its rehearsal. */
+
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -7,11 +8,14 @@ import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
+import { lookUpRehearsal } from "./rehearsal.ts";
 import { lookUpServiceCandidates } from "./service-candidates.ts";
 import { lookUpScale } from "./workload-scales.ts";
 
 export interface LookupOptions extends GroupOptions {
   readonly listReplicas: ListReplicas;
+  /** starts a round, for an answer that a change of master waits for */
+  readonly wake: () => void;
 }
 
 /** Called once for each group. The function that it returns starts the reads that are due, and returns what is known. */
@@ -37,6 +41,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   serviceCandidates: lookUpServiceCandidates,
   // In a cluster with Argo CD: does an Application stay OutOfSync because redis-ha overrides its manifests?
   argoDrift: lookUpArgoDrift,
+  // Once a minute, and before a planned change of master: would the API server let the Services move?
+  rehearsal: lookUpRehearsal,
   // The next two are read once for all groups. Where do redis-ha's own pods run, and can a crowded pod move?
   placement:
     ({ placement, group }) =>

@@ -4,6 +4,7 @@
  * Service selects no pod, although the workload's outsiders (pods without redis-ha) run. If the workload has joined another
  * group instead, that group gets the user's Services.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
 import { isConflict, isNotFound } from "../../kube/error.ts";
@@ -28,6 +29,7 @@ import type { Reporter } from "../../report/report.ts";
 import { givenBack, originalServiceOf } from "../act/give-back.ts";
 import { type Budgets, promotePlainReplica } from "../act/left-replica.ts";
 import { findWorkload } from "../lookups/workloads.ts";
+import { answerOf, isVerdict } from "../model/api-answer.ts";
 import { readPool, recordReturn } from "../pool/claims.ts";
 import { type AddressOwner, listedOwner } from "../redis/address-owner.ts";
 import { passwordsOn } from "../secrets/kept-passwords.ts";
@@ -161,8 +163,12 @@ export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(
     if (now < check.dueAt || stopping.signal.aborted || !leading()) return;
     checkAgain(service, everyMs);
     await followWorkload(service, now - check.since).catch((error: unknown) => {
-      if (!isConflict(error) && !isNotFound(error))
-        log.warn({ err: error, service: service.metadata?.name }, "a Service without a group could not be given back");
+      if (isConflict(error) || isNotFound(error)) return;
+      const name = service.metadata?.name;
+      log.warn({ err: error, service: name }, "a Service without a group could not be given back");
+      if (!isVerdict(error)) return;
+      const message = `redis-ha cannot give Service ${name} back, so it leads to no pod. The API server says: ${answerOf(error)}`;
+      withhold(service, REASON.ObjectNotWritten, message);
     });
   }
 

@@ -15,8 +15,6 @@ export interface OwnedChange {
   readonly steadyMs?: number;
   /** reported when the change is written; absent: nothing is reported */
   readonly done?: Notice;
-  /** reported once, with the error message, if the API server refuses the write; absent: each failure is logged */
-  readonly refused?: Notice;
 }
 
 /** Replaces the whole spec, for objects whose spec belongs to redis-ha alone. */

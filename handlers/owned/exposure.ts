@@ -53,12 +53,6 @@ export function exposureChanges(service: ServiceFact | undefined, settings: Grou
       write: { patch: { metadata: { annotations: { [MARK.exposed]: exposed } }, spec } },
       pace: PACE,
       done: { reason: REASON.ServiceTypeChanged, message },
-      // The API server can refuse the patch, for example if a quota is exceeded or no node port is free. Report that as
-      // an Event, so that users see why the Service gets no external address.
-      refused: {
-        reason: REASON.ServiceTypeRefused,
-        message: `the type of Service ${name} could not be changed; tried again every minute`,
-      },
     },
   ];
 }

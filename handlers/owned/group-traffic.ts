@@ -68,8 +68,7 @@ export function trafficChanges(facts: TrafficFacts): OwnedChange[] | undefined {
     if (spec === SELECTS_NO_POD)
       return [{ ...change, done: { reason, message: `NetworkPolicy ${name} selects no pods any more` } }];
     const done = `${cause}, so NetworkPolicy ${name} allows the traffic of the group and of redis-ha. Clients get no new access. To turn this off, set ${ANNOTATION.networkPolicy}: none`;
-    const refused = `${cause}. Allow the traffic of the group and of redis-ha yourself (docs/annotations.md, "Network access"), because redis-ha cannot write NetworkPolicy ${name}`;
-    return [{ ...change, done: { reason, message: done }, refused: { reason: REASON.NetworkPolicyRefused, message: refused } }];
+    return [{ ...change, done: { reason, message: done } }];
   });
 }
 

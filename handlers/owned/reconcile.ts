@@ -4,7 +4,6 @@
  */
 
 import { steadyNow } from "../../model/clock.ts";
-import type { Reason } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
@@ -16,10 +15,10 @@ export class Reconciler {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
   /**
-   * The objects that need a change, by name. `since` is the start of the debounce wait (`OwnedChange.steadyMs`). Each write
+   * The objects that need a change, by name, with the start of the debounce wait (`OwnedChange.steadyMs`). Each write
    * restarts that wait. The change itself is not stored, because no memory budget would count its patch.
    */
-  readonly #needs = new Map<string, { readonly refusedAs: Reason | undefined; readonly since: number }>();
+  readonly #needs = new Map<string, number>();
   /** the writes that are running or backing off, by the name of their object */
   readonly #writes = new Map<string, BackgroundTask>();
 
@@ -35,17 +34,18 @@ export class Reconciler {
   keep(changes: readonly OwnedChange[] | undefined): void {
     if (changes === undefined || !this.#options.source.leading()) return;
     const now = steadyNow();
-    for (const [name, { refusedAs }] of this.#needs) {
+    for (const name of this.#needs.keys()) {
       if (changes.some((one) => one.name === name)) continue;
       this.#needs.delete(name);
-      if (refusedAs !== undefined) this.#notifier.clear(refusedAs, name);
+      // A Service that could not be moved stays a risk, even if it need not move now.
+      this.#options.failedWrites?.forget((write) => write.name === name && write.purpose !== "route");
     }
     for (const [name, task] of this.#writes) if (task.isFree) this.#writes.delete(name);
     for (const change of changes) {
       const { name, steadyMs = 0 } = change;
-      const since = this.#needs.get(name)?.since ?? now;
+      const since = this.#needs.get(name) ?? now;
       const isDue = now >= since + steadyMs && !this.#writes.has(name);
-      this.#needs.set(name, { refusedAs: change.refused?.reason, since: isDue ? now : since });
+      this.#needs.set(name, isDue ? now : since);
       if (isDue) this.#write(change);
     }
   }
@@ -64,8 +64,7 @@ export class Reconciler {
     task.start(write, (error) => this.#failed(change, messageOf(error)));
   }
 
-  #failed({ kind, name, pace, refused }: OwnedChange, why: string): void {
-    if (refused !== undefined) this.#notifier.raise({ ...refused, message: `${refused.message}: ${why}` }, name);
-    else this.#notifier.logFailure(`${kind} ${name} could not be written; tried again in ${pace.failed / 1000} s`, { err: why });
+  #failed({ kind, name, pace }: OwnedChange, why: string): void {
+    this.#notifier.logFailure(`${kind} ${name} could not be written; tried again in ${pace.failed / 1000} s`, { err: why });
   }
 }

@@ -19,7 +19,7 @@ import { type Port, type ServiceSpec, serviceSpecs } from "./service-specs.ts";
 const PACE: Pace = { done: 1000, conflict: 0, failed: 10_000 };
 
 /** The maximum number of former master Services to change in one round. A tenant can create thousands of them. */
-const MAX_FORMER = 8;
+export const MAX_FORMER = 8;
 
 /** Whether the selector is so large that the watch cache may have truncated it. Such a selector is not repaired. */
 const hasHugeSelector = ({ spec }: Service): boolean => Object.keys(spec?.selector ?? {}).length > MAX_IN_SERVICE;

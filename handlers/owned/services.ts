@@ -1,11 +1,14 @@
 /** Makes sure that a group has its Services: creates missing ones, and finds the master Service (docs/design/objects.md). */
 
+import { isUnavailable } from "../../kube/error.ts";
 import type { Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION, MARK } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
+import { messageOf } from "../act/context.ts";
+import { isRefusedRead } from "../group/missing-rights.ts";
 import type { GroupNotifier } from "../group/notifier.ts";
 import type { GroupOptions } from "../group/source.ts";
 import { BackOff } from "../model/background-task.ts";
@@ -21,6 +24,8 @@ import { createObject } from "./write.ts";
 
 /** The retry delay after the group could not use a Service, for example because another group owns it. */
 const REFUSED_MS = 10_000;
+/** From one failed creation of a Service to the next. It exceeds the time limit of a request, so other rounds come between. */
+const FAILED_MS = 7000;
 
 /** Why the group cannot use a Service as its master Service. */
 interface Refusal {
@@ -63,24 +68,42 @@ export class GroupServices {
     return this.#options.source.leading() ? this.#halted : undefined;
   }
 
-  /**
-   * Creates missing Services and repairs changed ones. Call it only on the leader. Rejects if the API server does not
-   * answer.
-   */
+  /** Creates missing Services and repairs changed ones. Call it only on the leader. */
   async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
     const { source } = this.#options;
     const { master, replicas, sentinel } = serviceSpecs(settings.cluster, settings.port);
-    const created = [
-      await this.#master(pods, await this.#existing.addTo(settings, pods)),
-      isSecondName(master.name, settings, pods) ? await this.#other(master, "new clients use this name") : undefined,
-      await this.#other(replicas, "clients that read from replicas use this name"),
-      await this.#other(sentinel, "the pods find the sentinels by this name"),
-    ].filter((name) => name !== undefined);
+    const hasSecondName = (): boolean => isSecondName(master.name, settings, pods);
+    const created = await this.#inTurn([
+      async () => await this.#master(pods, await this.#existing.addTo(settings, pods)),
+      async () => (hasSecondName() ? await this.#other(master, "new clients use this name") : undefined),
+      () => this.#other(replicas, "clients that read from replicas use this name"),
+      () => this.#other(sentinel, "the pods find the sentinels by this name"),
+    ]);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);
     this.repair(pods, settings);
     this.#checkHostnames(pods);
     this.#ownership.keep(ownershipChanges(source, settings));
+  }
+
+  /**
+   * Returns the names of the Services that the steps have created. A refused Service does not keep the others from being
+   * created. After a request without an answer they wait for the next round, because a failover may wait for this one.
+   */
+  async #inTurn(steps: readonly (() => Promise<string | undefined>)[]): Promise<string[]> {
+    const created: string[] = [];
+    for (const step of steps) {
+      try {
+        const name = await step();
+        if (name !== undefined) created.push(name);
+      } catch (error) {
+        // A missing right to read has no other report.
+        if (isRefusedRead(error)) throw error;
+        this.#notifier.logFailure("a Service of the group could not be read or created", { err: messageOf(error) });
+        if (isUnavailable(error)) break;
+      }
+    }
+    return created;
   }
 
   /** Starts the writes that the existing Services need, such as the selector of one that follows the master. */
@@ -153,6 +176,8 @@ export class GroupServices {
       if (result === "created") return name;
       if (result === "taken") this.#takenOver = name;
       if (result === "taken" || result === "retry") return undefined;
+      // The message about this Service says more than the refusal of its patch.
+      this.#options.failedWrites?.forget((write) => write.name === name);
       this.#refused.set(name, { why: result.refused, retry: new BackOff().begin(REFUSED_MS), waits: result.waits === true });
     }
     const reasons = [...this.#refused].map(([name, { why }]) => `Service ${name}: ${why}`);
@@ -205,9 +230,15 @@ export class GroupServices {
       return undefined;
     }
     if (this.#retries.get(name)?.isOver === false) return undefined;
-    if (await createObject(kube, group, "Service", name, { spec })) return name;
-    if (await relabel(kube, group, name)) return undefined;
-    this.#retries.set(name, new BackOff().begin(REFUSED_MS));
+    // Assume a failure, so that a refused Service does not cost a request in each round.
+    const retry = new BackOff().begin(FAILED_MS);
+    this.#retries.set(name, retry);
+    const isCreated = await createObject(kube, group, "Service", name, { spec });
+    if (isCreated || (await relabel(kube, group, name))) {
+      retry.cancel();
+      return isCreated ? name : undefined;
+    }
+    retry.begin(REFUSED_MS);
     const message = `Service ${name} exists and does not belong to the group, but ${purpose}: delete or rename that Service, or give the group another name`;
     this.#notifier.raise({ reason: REASON.ServiceUnusable, message }, name);
     return undefined;

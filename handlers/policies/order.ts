@@ -221,7 +221,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: marks, does: "sets role label, readiness and deletion cost of the pods", everyRound: true },
   {
     policy: endpoints,
-    does: "reports EndpointSlices that do not follow the Service",
+    does: "checks that the Services lead to the master, and reports late EndpointSlices",
     everyRound: true,
   },
   {

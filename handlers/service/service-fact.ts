@@ -5,7 +5,7 @@ import { asCarriedRecord, MAX_CARRIED } from "../../model/adoption/carried.ts";
 import { parseRestoration } from "../../model/archive/restore.ts";
 import type { GroupId, MasterRecord, ServiceFact } from "../../model/facts.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
-import { LABEL, MARK, MAX_ORIGINAL_LABELS, REQUEST } from "../../model/names.ts";
+import { HISTORY_LENGTH, LABEL, MARK, MAX_ORIGINAL_LABELS, REQUEST } from "../../model/names.ts";
 import { isTime } from "../../model/status/timeline.ts";
 import { withoutInvisible } from "../../model/text/invisible.ts";
 import { copyOf } from "../../model/text/short.ts";
@@ -113,9 +113,6 @@ function asSelector(value: unknown): Record<string, string> | undefined {
 /** The selector that a user's Service had when it was taken over. */
 export const firstSelector = ({ metadata: { annotations = {} } = {} }: Service): Record<string, string> | undefined =>
   asSelector(parse(annotations[MARK.firstSelector] ?? annotations[MARK.originalSelector]));
-
-/** How many former masters the master Service stores. */
-export const HISTORY_LENGTH = 20;
 
 function asHistory(value: unknown): MasterRecord[] {
   return Array.isArray(value) ? value.slice(0, HISTORY_LENGTH).flatMap((one) => asRecord(one) ?? []) : [];

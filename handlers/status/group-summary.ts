@@ -22,7 +22,7 @@ import { writesOf } from "./writes.ts";
 /** The parts of a group's view that its status needs. */
 export type Seen = Pick<
   GroupView,
-  "group" | "plan" | "facts" | "halted" | "timelines" | "waitedUntil" | "standing" | "plainPod" | "workloadsWant"
+  "group" | "plan" | "facts" | "at" | "halted" | "timelines" | "waitedUntil" | "standing" | "plainPod" | "workloadsWant"
 >;
 
 /** Whether the group is halted because redis-ha cannot manage it at all, for example because its Secret is missing. */
@@ -63,7 +63,8 @@ export function groupSummary(seen: Seen): GroupSummary {
   const isLate = passing?.lateMaster !== undefined;
   const unreached = isHalted(seen, facts, found) || isLate || intended ? undefined : unreachedMaster(facts, found);
   const mayHaveMaster = isLate || unreached !== undefined;
-  const writes = isBlocked(seen) || mayHaveMaster ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended), passing);
+  const writes =
+    isBlocked(seen) || mayHaveMaster ? undefined : waitingForReplicas(writesOf(facts, seen.plan, intended, seen.at), passing);
   return {
     ...group,
     state: mayHaveMaster ? "degraded" : stateOf(seen, facts, found, writes),

@@ -13,7 +13,7 @@ import { REASON } from "../../model/reasons.ts";
 import { listedHasCopy } from "../../model/servers/data-state.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import type { Fault, Intended, Purpose, Refusal, Writes } from "../../model/status/writes.ts";
-import { STATUS } from "../../model/timing.ts";
+import { ROUTING, STATUS } from "../../model/timing.ts";
 import { isHeld, MAX_LAG } from "../model/hold.ts";
 import { minReplicasOf, reportedWithin } from "../model/min-replicas.ts";
 import { HELP, isNearLimit, lastEnforcedAt } from "../policies/diagnosis/limits.ts";
@@ -45,12 +45,21 @@ const fails = (cause: Fault, message: string, help?: string): Refusal => ({
 
 const onPurpose = (cause: Purpose, message: string): Writes => ({ accepted: false, intended: true, cause, message });
 
-/** Returns undefined if the writes go to a plain Redis that redis-ha does not read. */
-export function writesOf(facts: GroupFacts, plan: Plan | undefined, intended: Intended | undefined): Writes | undefined {
+/**
+ * Returns undefined if the writes go to a plain Redis that redis-ha does not read.
+ * @param now by the clock of `facts.at`
+ */
+export function writesOf(
+  facts: GroupFacts,
+  plan: Plan | undefined,
+  intended: Intended | undefined,
+  now = facts.at,
+): Writes | undefined {
   const restoration = facts.masterService?.restoration;
   const found = findMaster(facts);
   if (intended?.condition === "left") return undefined;
-  if (found.kind === "confirmed") return refusal(masterOf(facts, plan, found)) ?? notRouted(plan) ?? { accepted: true };
+  if (found.kind === "confirmed")
+    return refusal(masterOf(facts, plan, found)) ?? notRouted(facts, plan, intended, now) ?? { accepted: true };
   if (intended?.condition === "stopped") return onPurpose("stopped", "it has no master");
   if (keepsMasterless(restoration))
     return restoration?.step === "following"
@@ -151,7 +160,14 @@ function crowded({ pod, redis: { usage }, hasEnforced }: Server): Refusal | unde
   );
 }
 
-const notRouted = (plan: Plan | undefined): Refusal | undefined =>
-  plan?.notices.some(({ reason }) => reason === REASON.EndpointsLate) === true
-    ? fails("not-routed", "new connections do not reach the master yet")
-    : undefined;
+/** In each change of master the Services follow a moment later, which is no fault. */
+function notRouted(facts: GroupFacts, plan: Plan | undefined, intended: Intended | undefined, now: number): Writes | undefined {
+  if (plan?.notices.some(({ reason }) => reason === REASON.EndpointsLate) === true)
+    return fails("not-routed", "new connections do not reach the master yet");
+  const unrouted = plan?.memory.unrouted;
+  if (unrouted === undefined || now - unrouted.since < ROUTING.waitMs) return undefined;
+  if (intended?.condition === "stopped") return onPurpose("stopped", unrouted.how);
+  const isRefused = facts.failedWrites?.some(({ purpose }) => purpose === "route" || purpose === "service") === true;
+  const help = isRefused ? ADVICE.readRefusal() : ADVICE.seeServices(facts.group);
+  return fails("not-routed", unrouted.how, help.text);
+}

@@ -143,6 +143,23 @@ spec:
         dyn(object).spec.type == 'ClusterIP' && !(key in variables.annotations)) &&
         !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}')))
         .filter(key, !(key in variables.allowedKeys))
+    # The keys that stay refused in the default installation, where the handlers have their rights in all namespaces. Policy
+    # engines add other keys to every object, and refusing those would stop each failover. Refused are the placeholders, the
+    # keys on which this policy relies, those by which Helm and Argo CD trust a Secret, and those that open a Service to
+    # the outside. A key that makes a load balancer internal only closes it.
+    - name: harmfulKeys
+      expression: >-
+        variables.foreignKeys.filter(key, key.startsWith('(') || key.startsWith('redis-ha.io/') || key == 'app.kubernetes.io/managed-by' ||
+        request.resource.resource == 'secrets' &&
+        (key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type') ||
+        request.resource.resource == 'services' &&
+        key.matches('load-?balancer|external-dns|metallb|kube-vip|^lbipam[.]cilium[.]io/|cilium.*/(global|shared)|^(cloud[.]google[.]com|networking[.]gke[.]io|tailscale[.]com|skupper[.]io|getambassador[.]io|k8s[.]ngrok[.]com)/|^mirror[.]linkerd[.]io/exported$') &&
+        !(key.endsWith('-internal') && variables.annotations[?key].orValue('') == 'true') &&
+        variables.annotations[?key].orValue('').lowerAscii() != 'internal')
+    - name: refusedKeys
+      expression: >-
+        variables.foreignKeys.size() == 0 || !authorizer.group('').resource('services').check('patch').allowed() ?
+        variables.foreignKeys : variables.harmfulKeys
     - name: selector
       expression: dyn(object).spec.?selector.orValue({})
     - name: oldSelector
@@ -343,13 +360,14 @@ spec:
         oldObject != null && object.spec.?ports == oldObject.spec.?ports
       reason: Forbidden
       message: The handlers of redis-ha cannot give a Service more than 100 ports.
-    # Refuse the labels and annotations of other programs. With these keys, an attacker could make Helm, Argo CD or
-    # external-dns use that program's rights to act on an object.
-    - expression: variables.foreignKeys.size() == 0
+    # With the labels and annotations of other programs, an attacker could make Helm, Argo CD or external-dns use that
+    # program's rights to act on an object. An installation that is limited to some namespaces refuses them all.
+    - expression: variables.refusedKeys.size() == 0
       reason: Forbidden
       messageExpression: >-
-        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
-        '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
+        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.refusedKeys.join(', ') +
+        '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.refusedKeys).join(',')
     # The only allowed owner is a Service, because the master Service owns its group's NetworkPolicy and disruption
     # budgets.
     - expression: >-

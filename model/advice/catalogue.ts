@@ -8,6 +8,7 @@ import { ON_NETWORK } from "./network.ts";
 import { ON_PODS } from "./pods.ts";
 import { ON_PROTECTION } from "./protection.ts";
 import { ON_RECOVERY } from "./recovery.ts";
+import { ON_REFUSALS } from "./refusals.ts";
 import { ON_RESOURCES } from "./resources.ts";
 import { ON_SECRETS } from "./secrets.ts";
 import { ON_SERVERS } from "./servers.ts";
@@ -25,6 +26,7 @@ export const PIECES = {
   ...ON_RESOURCES,
   ...ON_PROTECTION,
   ...ON_RECOVERY,
+  ...ON_REFUSALS,
   ...ON_ADOPTION,
   ...ON_SECRETS,
   ...ON_SERVERS,

@@ -1,5 +1,6 @@
 /** Advice that lets a group survive more: its size, the places of its pods, and its guards. */
 
+import type { GroupId } from "../facts.ts";
 import { ANNOTATION, GUARD_PORT } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { listed } from "../text/short.ts";
@@ -68,6 +69,10 @@ export const ON_PROTECTION = {
   repairPods: change((broken: readonly string[]) => `repair or replace these pods: ${listed(broken)}`),
   moveReplicaByHand: change(() => "delete a replica on that node while another node has room"),
   useMorePlaces: change((count: number, kind: string) => `use ${count} ${kind}s or more`),
+  leaveControlPlane: change(
+    ({ namespace, cluster }: GroupId) =>
+      say`move the role to another node: ${command(shell`redis-ha switchover ${namespace}/${cluster}`)}`,
+  ),
   waitForFile: wait(() => "wait until it has written that file"),
   readWarning: look((reason: string) => `remove the cause that the warning ${reason} names`),
 };

@@ -114,7 +114,7 @@ export interface CausesMemory {
   readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
 }
 
-/** The Warnings about a stall, a kill or a limit. `doctor` and the list of `status` repeat their messages. */
+/** The Warnings about a stall, a kill, a limit or a refused write. `doctor` and the list of `status` repeat their messages. */
 export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
   REASON.Stalled,
   REASON.ServerKilled,
@@ -129,6 +129,10 @@ export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
   REASON.ScriptsMissing,
   REASON.CopyFailed,
   REASON.CopyPostponed,
+  REASON.ObjectNotWritten,
+  REASON.ServiceTypeRefused,
+  REASON.NetworkPolicyRefused,
+  REASON.RightsMissing,
 ]);
 
 const HELP = ". What helps: ";

@@ -1,4 +1,5 @@
 /** What redis-ha knows about the cluster's nodes. */
+import { readOnce } from "../derived.ts";
 
 export interface Taint {
   readonly key: string;
@@ -21,6 +22,18 @@ export interface NodeFact {
 
 /** All nodes, by name. */
 export type Nodes = ReadonlyMap<string, NodeFact>;
+
+/** A label of the nodes that run the control plane, and often their taint too. A hosted control plane has no nodes. */
+export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
+
+/** The node that runs the only control plane, if the cluster has other nodes too. No Service can move while it is lost. */
+export const soleControlPlane = readOnce((nodes: Nodes): string | undefined => {
+  const [first, ...others] = [...nodes.values()].filter(({ labels }) => CONTROL_PLANE in labels);
+  return others.length === 0 && nodes.size > 1 ? first?.name : undefined;
+});
+
+export const isOnSoleControlPlane = (node: string | undefined, nodes: Nodes | undefined): boolean =>
+  node !== undefined && nodes !== undefined && node === soleControlPlane(nodes);
 
 /** With this taint an administrator states that a node is shut down. */
 export const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";

@@ -9,10 +9,12 @@ export interface Risk {
    * - "size": the loss of a single pod does, wherever the pods run.
    * - "cluster": the cluster has one node.
    * - "handlers", "webhook": all pods of this part of redis-ha run on the node in `name`.
+   * - "route": the API server would not let the Service in `name` move to another master.
+   * - "control-plane": the master is on the node in `name`, which runs the only control plane.
    * - "files": the master in `name` has no complete append-only file yet.
    * - "archive": new writes are not archived.
    */
-  readonly kind: "node" | "zone" | "size" | "cluster" | "handlers" | "webhook" | "files" | "archive";
+  readonly kind: "node" | "zone" | "size" | "cluster" | "handlers" | "webhook" | "route" | "control-plane" | "files" | "archive";
   readonly name?: string;
   /** "info": it follows from the chosen size of group or cluster, or it is about to end */
   readonly level: "info" | "warning";
@@ -41,10 +43,12 @@ export const isAtRisk = (survival: Survival | undefined): boolean =>
 /** The answer in a few words. */
 export function survivalText({ node, zone, settled, risks }: Survival): string {
   const named = (kind: Risk["kind"]): string | undefined => risks.find((risk) => risk.kind === kind)?.name;
-  const worst = named("node") ?? named("cluster") ?? named("handlers");
+  const worst = named("node") ?? named("cluster") ?? named("handlers") ?? named("control-plane");
   const lost = risks.some(({ kind }) => kind === "size") ? "a pod" : `node ${worst}`;
   const archive = risks.some(({ kind }) => kind === "archive") ? "; the archive does not record" : "";
   const files = named("files") === undefined ? "" : "; the master has no complete append-only file yet";
+  if (named("route") !== undefined)
+    return `would not survive the loss of its master, because Service ${named("route")} cannot be moved${files}${archive}`;
   if (!node) return `would not survive the loss of ${lost}${settled ? "" : " at the moment"}${files}${archive}`;
   const ofZones = zone === undefined ? "" : zone ? " or zone" : `, but not of zone ${named("zone")}`;
   return `survives the loss of any one node${ofZones}${files}${archive}`;

@@ -34,6 +34,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   HaltedInvalidSettings: "the group has no valid settings",
   HaltedTlsSuspended: "the handlers have suspended the TLS connections of this namespace",
   NamespaceOverBudget: "the namespace uses more than its share of the handlers",
+  ObjectNotWritten: "the API server goes on refusing a write of redis-ha, or would refuse to move the master Service",
   RightsMissing: "the API server refuses a request that the group needs",
   StartRefused: "a server does not start, and has said why",
   CannotSave: "a server cannot write its data to disk",

@@ -85,6 +85,9 @@ test("with --only-namespaces a group without all rights gets no master, until th
     const metadata = { labels: { [LABEL.cluster]: "cache" }, annotations: { [MARK.originalSelector]: '{"app":"cache"}' } };
     const takeOver = ["patch", "service", "cache", "-p", JSON.stringify({ metadata })];
     await expect(inSpace(`--as=system:serviceaccount:${SYSTEM}:redis-ha`, ...takeOver)).rejects.toThrow("that name a group");
+    // It is also the only one that lets other programs add their keys to a write of the handlers.
+    const addLabel = [`--as=system:serviceaccount:${SYSTEM}:redis-ha`, "label", "service", "cache-master", "team=shop"];
+    await expect(inSpace(...addLabel)).rejects.toThrow("redis-ha.io/allowed-keys=team");
     await inOtherNamespace(k8s, async (namespace) => {
       await grantInPart(k8s, namespace);
       await k8s.kubectl(["-n", namespace, "apply", "-f", join(EXAMPLES, "quickstart.yaml")]);

@@ -244,16 +244,30 @@ test("the handlers cannot redirect or isolate other applications", async ({ k8s,
 
 const OWN = { [LABEL.managedBy]: MANAGED_BY };
 const OWNER = { apiVersion: "v1", kind: "Namespace", name: "gone", uid: "gone" };
-/** Metadata that redis-ha must not write: labels and annotations of other programs, finalizers, and owners. */
-const FOREIGN = [
+/** Metadata that redis-ha must not write on any object. */
+const FOREIGN = [{ finalizers: ["example.org/keep"] }, { ownerReferences: [OWNER] }];
+const TRUSTED_SECRET = [
   { labels: { ...OWN, owner: "helm" } },
-  { annotations: { "external-dns.alpha.kubernetes.io/hostname": "shop.example.org" } },
-  { finalizers: ["example.org/keep"] },
-  { ownerReferences: [OWNER] },
+  { labels: { ...OWN, "argocd.argoproj.io/secret-type": "cluster" } },
 ];
+const OPENS_SERVICE = Object.entries({
+  "external-dns.alpha.kubernetes.io/hostname": "shop.example.org",
+  "service.beta.kubernetes.io/aws-load-balancer-scheme": "internet-facing",
+  "service.beta.kubernetes.io/azure-load-balancer-internal": "false",
+  "tailscale.com/expose": "true",
+  "service.cilium.io/global": "true",
+}).map(([key, value]) => ({ annotations: { [key]: value } }));
+/** What policy engines add to every object. */
+const OF_A_PLATFORM = {
+  labels: { ...OWN, team: "b", owner: "shop" },
+  annotations: {
+    "service.kubernetes.io/topology-mode": "Auto",
+    "service.beta.kubernetes.io/azure-load-balancer-internal": "true",
+  },
+};
 const NOT_ITS_METADATA = /cannot (write these labels or annotations|change owners or finalizers)/;
 
-test("the webhook can write only its own Secret, and no metadata of other programs", async ({ k8s }) => {
+test("the webhook can write only its own Secret, and no metadata that other programs would trust", async ({ k8s }) => {
   const name = "redis-ha-webhook-tls";
   const create = (metadata: object): Promise<string> =>
     as(WEBHOOK, k8s, ["-n", SYSTEM, "create", "-f", "-"], JSON.stringify({ apiVersion: "v1", kind: "Secret", metadata }));
@@ -263,23 +277,18 @@ test("the webhook can write only its own Secret, and no metadata of other progra
     expect(await create(metadata)).toContain("can write only the Secret of its certificates");
   // The API server checks the policies before it detects the existing Secret. So "already exists" means "allowed".
   expect(await create({ name, labels: OWN })).toContain("already exists");
-  for (const metadata of [...FOREIGN, { labels: { [LABEL.managedBy]: "Helm" } }]) {
+  for (const metadata of [...FOREIGN, ...TRUSTED_SECRET, { labels: { [LABEL.managedBy]: "Helm" } }]) {
     expect(await create({ name, ...metadata })).toMatch(NOT_ITS_METADATA);
     expect(await patch(["secret", name], { metadata })).toMatch(NOT_ITS_METADATA);
     expect(await patch(WEBHOOKS, { metadata })).toContain("can change only the caBundle");
   }
-
-  const annotate = (word: string) => k8s.kubectl(["-n", SYSTEM, "annotate", "secret", name, word, "--overwrite"]);
-  await annotate("example.org/backup=yes");
-  try {
-    expect(await patch(["secret", name], { stringData: { more: "a" } }), "keys of others stay").toContain(`${name} patched`);
-    expect(await patch(["secret", name], { metadata: { annotations: null } })).toMatch(NOT_ITS_METADATA);
-  } finally {
-    await annotate("example.org/backup-");
-  }
+  expect(await patch(["secret", name], { metadata: OF_A_PLATFORM })).toContain(`${name} patched`);
 });
 
-test("the handlers can write only their own labels and annotations, on each kind", async ({ k8s, space: { namespace } }) => {
+test("the handlers can write the keys of a platform on each kind, but none that opens a Service", async ({
+  k8s,
+  space: { namespace },
+}) => {
   const name = "probe-redis-ha";
   const selector = { matchLabels: { [LABEL.cluster]: "probe" } };
   const service = { apiVersion: "v1", kind: "Service", spec: serviceSpecs("probe", 6379).master.spec };
@@ -305,7 +314,10 @@ test("the handlers can write only their own labels and annotations, on each kind
       expect(await create(object)).toContain("created (server"),
     );
     for (const more of FOREIGN) expect(await create(object, more), object.kind).toMatch(NOT_ITS_METADATA);
+    expect(await create(object, OF_A_PLATFORM), object.kind).toContain("created (server");
   }
+  for (const more of TRUSTED_SECRET) expect(await create({ apiVersion: "v1", kind: "Secret" }, more)).toMatch(NOT_ITS_METADATA);
+  for (const more of OPENS_SERVICE) expect(await create(service, more), JSON.stringify(more)).toMatch(NOT_ITS_METADATA);
   expect(await create(service, { labels: { [LABEL.managedBy]: "Helm" } })).toMatch(NOT_ITS_METADATA);
   const ownerReferences = [{ ...OWNER, kind: "Service" }];
   for (const object of [policy, budget]) expect(await create(object, { ownerReferences })).toContain("created (server");
@@ -319,11 +331,14 @@ test("the handlers can write only their own labels and annotations, on each kind
   const patch = (path: string, changed: object): Promise<string> => patchedByHandlers(k8s, path, { metadata: changed });
   const [ofPod, ofService] = [PATH.pods(namespace, "other", "status"), PATH.services(namespace, name)];
   // Skip ownerReferences for the pod: the API server ignores that field in a change of pods/status.
-  const changes = [...FOREIGN, { labels: { team: "b" } }, { labels: { team: null } }];
+  const changes = [...FOREIGN, { annotations: { "redis-ha.io/auth": "none" } }];
   for (const path of [ofPod, ofService, PATH.networkPolicies(namespace, name), PATH.podDisruptionBudgets(namespace, name)])
     for (const changed of changes.filter((one) => path !== ofPod || !("ownerReferences" in one)))
       expect(await patch(path, changed), path).toMatch(NOT_ITS_METADATA);
   expect(await patch(ofPod, { labels: { [LABEL.cluster]: "probe" } })).toMatch(NOT_ITS_METADATA);
+
+  for (const changed of OPENS_SERVICE) expect(await patch(ofService, changed)).toMatch(NOT_ITS_METADATA);
+  expect(await patch(ofService, OF_A_PLATFORM)).toContain('"kind":"Service","apiVersion"');
 
   const ones = (...keys: string[]) => Object.fromEntries(keys.map((key) => [key, "1"]));
   const onPod = ones(MARK.sentinelSlot, "controller.kubernetes.io/pod-deletion-cost");
@@ -336,10 +351,16 @@ test("the handlers can write only their own labels and annotations, on each kind
     '"kind":"Service","apiVersion"',
   );
 
-  await k8s.kubectl(["annotate", "namespace", namespace, "redis-ha.io/allowed-keys=cost-center, example.org/team"]);
-  const allowed = { labels: { ...OWN, "cost-center": "a" }, annotations: { "example.org/team": "a" } };
+  await k8s.kubectl(["annotate", "namespace", namespace, "redis-ha.io/allowed-keys=cost-center, tailscale.com/expose"]);
+  const exposed = { annotations: { "tailscale.com/expose": "true", "service.cilium.io/global": "true" } };
+  const command = await waitUntil("the refusal to name only the other key", 30_000, async () => {
+    const refusal = await create(service, exposed);
+    expect(refusal).toContain("annotations: service.cilium.io/global.");
+    return /run: kubectl (.*)/.exec(refusal)?.[1] ?? "";
+  });
+  await k8s.kubectl(command.split(" "));
   await waitUntil("the keys of the namespace to be allowed", 30_000, async () =>
-    expect(await create({ apiVersion: "v1", kind: "Secret" }, allowed)).toContain("created (server"),
+    expect(await create(service, exposed)).toContain("created (server"),
   );
 });
 

@@ -48,6 +48,10 @@ export interface Situation {
   readonly servicesUnread?: boolean;
   /** the plain Redis had no replicas */
   readonly wasAlone?: boolean;
+  /** the last dry run of a failover's patch, such as `asked=2s answered=3s refused` */
+  readonly rehearsal?: string;
+  /** since when the real patch of the master Service fails */
+  readonly routeFailsSince?: string | null;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -128,10 +132,25 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     furtherOutsiders: situation.outsideUnread === true ? "unread" : undefined,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,
     masterService,
+    ...refusalsOf(situation, masterService?.name ?? ""),
     endpoints: endpointsOf(situation.service, pods),
     pauses: new Map(Object.entries(situation.pauses ?? {}).map(([name, state]) => [`uid-${name}`, state])),
     hint: hintOf(situation.hint),
     epochHeard: situation.epochHeard ?? 0,
+  };
+}
+
+function refusalsOf({ rehearsal, routeFailsSince }: Situation, name: string): Pick<GroupFacts, "rehearsal" | "failedWrites"> {
+  const answer = "denied: the label team is required";
+  const words = new Words(rehearsal ?? "");
+  const askedAt = START + ms(words.text("asked") ?? "0");
+  const answeredAt = START + ms(words.text("answered") ?? words.text("asked") ?? "0");
+  const since = START + ms(routeFailsSince ?? "0");
+  return {
+    ...(rehearsal !== undefined && {
+      rehearsal: { askedAt, answeredAt, ...(words.plain.includes("refused") && { refusal: answer }) },
+    }),
+    ...(routeFailsSince != null && { failedWrites: [{ purpose: "route", name, answer, isRehearsal: false, since }] }),
   };
 }
 

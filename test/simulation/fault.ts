@@ -1,5 +1,6 @@
 /** The kinds of faults. faults.ts carries them out. */
 
+import type { Rule } from "./cluster/admission.ts";
 import type { LastingState } from "./lasting-states.ts";
 
 /** The target of a fault: a role, or the index of a pod. It is resolved when the fault begins. */
@@ -83,6 +84,10 @@ export type Fault = { readonly at: number } & (
   | { readonly kind: "crowd"; readonly ms: number }
   /** the API server refuses new pods, as with a full ResourceQuota */
   | { readonly kind: "refuse pods"; readonly ms: number }
+  /** the API server refuses one kind of the handlers' writes */
+  | ({ readonly kind: "refuse writes"; readonly ms: number } & Rule)
+  /** the Secret with the generated password is deleted, so that the handlers create it again */
+  | { readonly kind: "delete secret" }
   | { readonly kind: "kill all redis" }
   | { readonly kind: "delete sentinel"; readonly number: number; readonly force: boolean }
   | { readonly kind: "kill master at write"; readonly afterMs: number }
@@ -131,6 +136,7 @@ const PLANNED: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "work off",
   "crowd",
   "refuse pods",
+  "refuse writes",
   "scale to zero",
   "raise memory limit",
   "leave and return",

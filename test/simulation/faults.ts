@@ -1,7 +1,9 @@
 /** Injects the faults of a simulation run, and undoes the remaining faults at the end. */
 
-import { REQUEST } from "../../model/names.ts";
+import { REQUEST, secretName } from "../../model/names.ts";
+import { NAMESPACE } from "./cluster/controllers.ts";
 import type { SimPod } from "./cluster/pod.ts";
+import { CLUSTER } from "./cluster/pod-object.ts";
 import { type Fault, nameOfFault, type Target, type Who } from "./fault.ts";
 import type { SimGroup } from "./group.ts";
 import type { HandlerReplica } from "./handlers.ts";
@@ -233,6 +235,15 @@ export class Faults {
       case "api":
         api.become(fault.state);
         this.#whenOver(fault.ms, () => api.become("well"));
+        return;
+      case "refuse writes":
+        api.rule = fault;
+        this.#whenOver(fault.ms, () => {
+          api.rule = undefined;
+        });
+        return;
+      case "delete secret":
+        api.remove("secrets", NAMESPACE, secretName(CLUSTER));
         return;
       case "slow api":
         api.slowMs = fault.delayMs;

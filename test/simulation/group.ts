@@ -107,7 +107,7 @@ export class SimGroup {
     );
     // `planned` means that all faults are planned maintenance, so the run must lose no write. If the run starts with a
     // plain Redis (no redis-ha yet), only the `harmless` faults count as planned. Deleting that pod loses its data.
-    const harmless = new Set<Fault["kind"]>(["ask for a handover", "leave and return", "raise memory limit"]);
+    const harmless = new Set<Fault["kind"]>(["ask for a handover", "leave and return", "raise memory limit", "refuse writes"]);
     const planned =
       shape.plain === true ? [...early, ...faults].every(({ kind }) => harmless.has(kind)) : faults.every(isPlanned);
     const orderly = new Set<RedisServer>();

@@ -3,6 +3,7 @@
  * would miss some broken laws, because another law may still prevent the loss.
  * In this file, a "handler" is one pod of the handlers.
  */
+
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { FAILOVER, TRANSFER } from "../../model/timing.ts";
@@ -14,6 +15,7 @@ import { type Fault, isPlanned } from "./fault.ts";
 import { SERVICE, type SimGroup, selectorOf } from "./group.ts";
 import { ARMED_AFTER_MS, type Plan } from "./plan.ts";
 import type { RedisServer } from "./servers/redis.ts";
+import { StatusLaws } from "./status-laws.ts";
 
 export interface Breach {
   /** the law's name in test/README.md, such as LEASE */
@@ -103,6 +105,7 @@ export class Laws {
     this.#elections = new ElectionLaws(group, plan, (law, why) => this.#broken(law, why));
     this.data = new DataLaws(group, plan, (law, why) => this.#broken(law, why));
     this.availability = new Availability(group, (why) => this.#broken("AVAILABLE", why));
+    new StatusLaws(group, plan, (law, why) => this.#broken(law, why));
     const all = [...(plan.early ?? []), ...plan.faults];
     this.#planned = all.every(isPlanned);
     this.#handlersAlwaysRun = all.every((fault) => isPlanned(fault) || fault.kind === "merge selector");

@@ -14,6 +14,7 @@ export const KINDS = {
   release: hasFault("leave and return"),
   "password change": hasFault("change password"),
   "merged selector": hasFault("merge selector"),
+  "refused writes": hasFault("refuse writes"),
   "lost node": hasFault("lose node"),
   "busy server": hasFault("busy redis"),
   "seven pods": ({ shape }) => shape.replicas === 7,

@@ -236,8 +236,8 @@ export const MUTANTS: readonly Mutant[] = [
     law: "route first",
     changes: [
       change(
-        "handlers/act/route-service.ts",
-        "selector: selectorPatch(group.cluster, pod.instance, service.selector, ownKeys(service, pod)),",
+        "handlers/model/route-patch.ts",
+        "selector: selectorPatch(facts.group.cluster, pod.instance, service.selector, ownKeys(service, pod)),",
         "selector: service.selector,",
       ),
     ],

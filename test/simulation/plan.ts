@@ -9,6 +9,7 @@ import type { Fault } from "./fault.ts";
 import { drawLastingSituation } from "./lasting-situations.ts";
 import { drawLifeSituation } from "./life-situations.ts";
 import { drawAny, drawEarly, drawFault, drawOtherFault, drawSentinelLoss, span } from "./random-faults.ts";
+import { drawRefusal } from "./refusal-situations.ts";
 import { drawHelloRefusal, type HelloRefusal } from "./servers/refusing-sentinels.ts";
 import { drawOtherShape, drawShape, type Shape } from "./shape.ts";
 import { drawLostCommandOrMergedSelector, drawLostNode, drawPlannedChange, drawRestore, drawSituation } from "./situations.ts";
@@ -41,7 +42,7 @@ const JOINED_MS = 12_000;
  */
 export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
-  const drawn = { ...(drawLasting(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
+  const drawn = { ...(drawLasting(seed) ?? drawRefused(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
   const stop = drawStop(seed, drawn.shape);
   const plan = { ...drawn, ...(stop && { stop }) };
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
@@ -53,6 +54,14 @@ function drawLasting(seed: number): Plan | undefined {
   if (!random.chance(1 / 20)) return undefined;
   const guarded = random.chance(0.7) ? { downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } : {};
   return { seed, ...drawLastingSituation(random, { ...drawShape(random), ...guarded }) };
+}
+
+/** In one run of ten, the API server refuses one kind of write. */
+function drawRefused(seed: number): Plan | undefined {
+  const random = new Random(seed, 83);
+  if (!random.chance(1 / 10)) return undefined;
+  const guarded = random.chance(0.5) ? { downAfterMs: DOWN_AFTER_DEFAULT_MS, guard: true } : {};
+  return { seed, ...drawRefusal(random, { ...drawShape(random), ...guarded }) };
 }
 
 /** One run in twelve follows the life of a workload. In one of ten others the dataset is a queue that is often empty. */

@@ -34,6 +34,7 @@ import { followersOf, withinMemory } from "../full-syncs/in-adoption.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
 import { isLeftOver, knownPool, newestClaim, plainPodIsCurrent } from "../recovery/newest-claim.ts";
 import { pendingHandover, proxiesAreReady } from "../switchover/proxies.ts";
+import { heldBackByRehearsal } from "../switchover/rehearsal.ts";
 import { afterWorkers } from "../switchover/workers.ts";
 import { beforeAdoption, carryOver } from "./carry-over.ts";
 import { unlessEmptied } from "./emptied-source.ts";
@@ -127,6 +128,8 @@ function copyAndTakeOver({ facts, found, memory }: Context, source: OutsiderFact
   const isBehind = hasCaughtUp(memory.offsets, successor.redis, plain) !== true;
   if (isBehind || facts.at < memory.handoverNotBefore) return { actions: [], state: "waiting", stop: true };
   const handoverWanted = pendingHandover(memory, "adoption", facts.at);
+  const held = heldBackByRehearsal(facts, undefined, handoverWanted);
+  if (held !== undefined) return { actions: [], state: "handover", stop: true, memory: { handoverWanted: held.handoverWanted } };
   if (!proxiesAreReady({ facts }, undefined, handoverWanted))
     return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
   return afterWorkers({ address: source.address, redis: plain }, handoverWanted, facts.at, {
@@ -253,6 +256,9 @@ export const release: Policy = ({ facts, found, memory }): Step => {
       hasCaughtUp(memory.offsets, successor.redis, found.redis, LAG.shortMs) !== true || facts.at < memory.handoverNotBefore;
     if (early) return { actions: [], state: "handover", stop: true };
     const handoverWanted = pendingHandover(memory, "release", facts.at);
+    const held = heldBackByRehearsal(facts, found.member, handoverWanted);
+    if (held !== undefined)
+      return { actions: [], state: "handover", stop: true, memory: { handoverWanted: held.handoverWanted } };
     if (!proxiesAreReady({ facts }, found.member.pod, handoverWanted))
       return { actions: [], state: "handover", stop: true, memory: { handoverWanted } };
     const step = afterWorkers(found, handoverWanted, facts.at, complete);

@@ -13,6 +13,7 @@ import { REASON } from "../../../model/reasons.ts";
 import { hasCaughtUp, type RecentOffsets } from "../../../model/servers/caught-up.ts";
 import { copyState, withFirstRewrite } from "../../../model/servers/data-state.ts";
 import { withHelp } from "../../../model/status/causes.ts";
+import { failingRoute } from "../../../model/status/failed-writes.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import { handoverCandidates } from "../failover/successor.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
@@ -38,7 +39,8 @@ export const lastPod: Policy = ({ facts, found, memory }): Step => {
 
   const successor = isLeaving ? heir(facts) : undefined;
   if (successor === undefined) return { actions: mark(false) };
-  const marks = mark(hasAllData(successor, found, memory.offsets));
+  // If the Service cannot be given back, the clients need the last pod.
+  const marks = mark(hasAllData(successor, found, memory.offsets) && failingRoute(facts.failedWrites) === undefined);
   // The policy `fullCopies` reports a full sync that it has aborted.
   const obstacle = memory.sourceHistory?.postponed === undefined ? obstacleOf(facts, successor, found) : undefined;
   if (obstacle !== undefined) return { actions: marks, notices: [stalled(facts, successor, found, obstacle)] };

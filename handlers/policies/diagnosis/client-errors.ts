@@ -31,7 +31,7 @@ export const clientErrors: Policy = (context): Step => {
   return { actions: [], notices, memory: { clientErrors: errors } };
 };
 
-function countErrors({ facts, found, memory: { clientErrors: before } }: Context): ClientErrors {
+function countErrors({ facts, found, memory: { clientErrors: before, unrouted } }: Context): ClientErrors {
   const { at, wallTime, members, masterService } = facts;
   const counts = new Map<string, ErrorCounts>();
   for (const { pod, redis } of members) {
@@ -42,8 +42,9 @@ function countErrors({ facts, found, memory: { clientErrors: before } }: Context
   if (record === undefined || isClaim(record) || wallTime - Date.parse(record.since) < NAMES.settleMs) return { counts };
   const hasRisen = (counter: "noScript" | "loadedScripts"): boolean =>
     (counts.get(record.uid)?.[counter] ?? 0) > (before?.counts.get(record.uid)?.[counter] ?? Infinity);
-  // Without a master, clients have no better place to write to.
-  const hasRefused = found.kind === "confirmed" && [...counts.values()].some(({ refusedAt }) => refusedAt === at);
+  // Without a master, or without a Service that leads to it, clients have no better place to write to.
+  const hasBetterPlace = found.kind === "confirmed" && unrouted === undefined;
+  const hasRefused = hasBetterPlace && [...counts.values()].some(({ refusedAt }) => refusedAt === at);
   return {
     counts,
     readOnly: continued(before?.readOnly, hasRefused, at),

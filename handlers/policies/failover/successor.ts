@@ -20,6 +20,7 @@ import type { Memory } from "../../../model/memory.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { canFollow } from "../../../model/servers/rdb-format.ts";
 import { FAILOVER } from "../../../model/timing.ts";
+import { isOnSoleControlPlane } from "../../../model/workloads/nodes.ts";
 import { isEnding } from "../../model/stopping.ts";
 import { isAheadOf, NO_OFFSET } from "../recovery/rank-for-recovery.ts";
 
@@ -140,7 +141,7 @@ function stayingVersions({ members }: GroupFacts): string[] {
 /**
  * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, will stay, has its data on
  * disk, the others can follow its version (so that an upgrade can still be undone), newest revision, configured role
- * (`master`, then `auto`), lowest priority value (as in Redis), pod name. There are
+ * (`master`, then `auto`), lowest priority value (as in Redis), not beside the only control plane, pod name. There are
  * no ties, so all processes of redis-ha choose the same candidate.
  * @param byOffset false: compare offsets only after the priority. A hand-over lets the replica catch up anyway
  */
@@ -157,11 +158,13 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
     (member.pod.revision === newest ? 4 : 0) +
     (member.pod.role === "master" ? 2 : 0) +
     (member.pod.role === "auto" ? 1 : 0);
+  const isBesideControlPlane = ({ member }: RedisMember): boolean => isOnSoleControlPlane(member.pod.node, facts.nodes);
   return [...candidates].sort((a, b) => {
     if (byOffset && a.redis.offset !== b.redis.offset) return b.redis.offset - a.redis.offset;
     return (
       score(b) - score(a) ||
       priorityOf(a.member) - priorityOf(b.member) ||
+      Number(isBesideControlPlane(a)) - Number(isBesideControlPlane(b)) ||
       // The archiver beside a master cannot go on recording.
       Number(isRecording(a.member)) - Number(isRecording(b.member)) ||
       b.redis.offset - a.redis.offset ||

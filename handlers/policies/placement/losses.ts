@@ -5,7 +5,7 @@ import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
 import { addressOf, majority, ownRedis, redisMembers, sentinelMembers } from "../../../model/members.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
-import type { NodeFact, Nodes } from "../../../model/workloads/nodes.ts";
+import { CONTROL_PLANE, type NodeFact, type Nodes } from "../../../model/workloads/nodes.ts";
 import type { Move } from "../../../model/workloads/survival.ts";
 import { priorityOf } from "../failover/successor.ts";
 
@@ -51,7 +51,6 @@ const NODE_WEIGHT = 1000;
 
 /** Marks of cluster-autoscaler and Karpenter on a node that they are about to remove. */
 const LEAVING = /^(ToBeDeletedByClusterAutoscaler|DeletionCandidateOfClusterAutoscaler|karpenter\.sh\/disrupt(ed|ion))$/;
-const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
 /** The nodes that are meant for workloads, whatever their state, and their zones. */
 export const workersOf = readOnce((nodes: Nodes): Readonly<Record<"node" | "zone", ReadonlySet<string>>> => {

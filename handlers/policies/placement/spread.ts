@@ -142,9 +142,9 @@ function backOff({ masterService, wallTime }: GroupFacts): string | undefined {
   return undefined;
 }
 
-/** The archive has Events of its own. */
+/** The archive and a refused write have Events of their own. */
 function noticeOf({ risks }: Survival): Notice | undefined {
-  const own = risks.filter(({ kind }) => kind !== "archive");
+  const own = risks.filter(({ kind }) => kind !== "archive" && kind !== "route");
   const risk = own.find(({ level }) => level === "warning") ?? own[0];
   return risk && { reason: REASON_OF[risk.level], message: withHelp(risk.message, risk.help) };
 }

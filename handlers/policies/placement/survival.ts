@@ -5,6 +5,8 @@ import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { failingRoute } from "../../../model/status/failed-writes.ts";
+import { isOnSoleControlPlane } from "../../../model/workloads/nodes.ts";
 import type { Risk, Survival, Unrest } from "../../../model/workloads/survival.ts";
 import { fatalLosses, type Lack, type Layout, workersOf } from "./losses.ts";
 import { awaitedIn } from "./unrest.ts";
@@ -26,7 +28,9 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
   const own = ownRisks(facts, layout);
   // Only the handlers move the Service.
   const master = layout.pods.find(({ isMaster }) => isMaster);
-  const losesRoute = own.some(({ kind, name }) => kind === "handlers" && name === master?.node);
+  const [route, controlPlane] = [routeRisks(facts), controlPlaneRisks(facts, layout)];
+  const losesHandlers = own.some(({ kind, name }) => kind === "handlers" && name === master?.node);
+  const losesRoute = losesHandlers || route.length + controlPlane.length > 0;
   const ofPods = [...size, ...(nodes.length > 0 ? nodes : zones)];
   const node = size.length + nodes.length === 0 && !losesRoute;
   const awaited = settled ? unrest.step : awaitedIn(unrest);
@@ -44,7 +48,8 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
     settled,
     moving,
     risks: [
-      ...[...ofPods, ...own].map(forNow),
+      ...route,
+      ...[...ofPods, ...own, ...controlPlane].map(forNow),
       ...(master?.lacksFile === true ? [fileRisk(master.pod)] : []),
       ...archiveRisks(notices),
     ],
@@ -121,6 +126,22 @@ function ownRisks(facts: GroupFacts, layout: Layout): Risk[] {
     const help = ADVICE.spreadOwnPods(own.namespace, own[kind].deployment).text;
     return [{ kind, name, level: count >= ENOUGH ? "warning" : "info", message, help }];
   });
+}
+
+function routeRisks({ failedWrites }: GroupFacts): Risk[] {
+  const name = failingRoute(failedWrites)?.name;
+  if (name === undefined) return [];
+  const message = `Service ${name} cannot be moved: if the master is lost, clients do not reach its successor`;
+  return [{ kind: "route", name, level: "warning", message, help: ADVICE.readRefusal().text }];
+}
+
+/** Without a successor on another node, the risks of the group's size or places say more. */
+function controlPlaneRisks({ group, nodes }: GroupFacts, { pods }: Layout): Risk[] {
+  const name = pods.find(({ isMaster }) => isMaster)?.node;
+  const hasSuccessor = pods.some(({ mayBeMaster, node }) => mayBeMaster && node !== name);
+  if (name === undefined || !isOnSoleControlPlane(name, nodes) || !hasSuccessor) return [];
+  const message = `the master is on node ${name}, which runs the only control plane: if it is lost, no Service can move until it is back`;
+  return [{ kind: "control-plane", name, level: "warning", message, help: ADVICE.leaveControlPlane(group).text }];
 }
 
 const fileRisk = ({ name }: PodFact): Risk => ({

@@ -1,5 +1,6 @@
 /** Chooses the first master of a new group: exactly one, in whatever order the pods start. */
-import type { MemberFact } from "../../../model/facts.ts";
+
+import type { MemberFact, PodFact } from "../../../model/facts.ts";
 import {
   firstMasterMessage,
   highestEpoch,
@@ -12,6 +13,7 @@ import {
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP } from "../../../model/timing.ts";
+import { soleControlPlane } from "../../../model/workloads/nodes.ts";
 import { placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
 import { CHECKS_OUTSIDERS } from "../adoption/adopt.ts";
 import { start } from "../archive/start.ts";
@@ -103,8 +105,11 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
   }
   // If only terminating pods have data, choose no master. An empty master would discard that data.
   if (up.some(({ redis }) => redis.keys > 0)) return undefined;
-  // All pods are empty. Prefer the role `master` to `auto`, then the oldest pod. Never choose the role `replica`.
-  const order = (member: MemberFact): number => (member.pod.role === "master" ? 0 : 1);
+  // All pods are empty. Prefer the role `master` to `auto`, then a node that does not run the only control plane, then the
+  // oldest pod. Never choose the role `replica`.
+  const controlPlane = facts.nodes && soleControlPlane(facts.nodes);
+  const mayBeBesideIt = ({ node }: PodFact): boolean => controlPlane !== undefined && (node ?? controlPlane) === controlPlane;
+  const order = ({ pod }: MemberFact): number => (pod.role === "master" ? 0 : 2) + Number(mayBeBesideIt(pod));
   const wanted = members
     .filter(({ pod }) => pod.role !== "replica" && !pod.terminating && !pod.orphan)
     .sort((a, b) => order(a) - order(b) || a.pod.createdAt - b.pod.createdAt || (a.pod.name < b.pod.name ? -1 : 1));

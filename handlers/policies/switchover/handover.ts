@@ -1,9 +1,9 @@
 /**
  * Replaces the master without losing a write: if its pod is being deleted, its container is being stopped, its node is
- * cordoned, it cannot save, or a user requests it (docs/architecture.md, "A planned change of master").
+ * cordoned, it cannot save, its Service cannot move to it, or a user requests it (docs/architecture.md, "A planned change of master").
  */
 
-import type { Address, GroupFacts } from "../../../model/facts.ts";
+import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   addressOf,
   highestEpoch,
@@ -31,6 +31,8 @@ import { isEnding } from "../../model/stopping.ts";
 import { handoverCandidates, lacksData, priorityOf, rank } from "../failover/successor.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
+import { type HeldBack, heldBackByRehearsal } from "./rehearsal.ts";
+import { replicaWithClients } from "./return-role.ts";
 import { afterWorkers } from "./workers.ts";
 
 /**
@@ -50,6 +52,8 @@ function cause(context: Context): string | undefined {
   const { found } = context;
   if (found.kind !== "confirmed") return undefined;
   const { pod } = found.member;
+  const withClients = replicaWithClients(context)?.member.pod;
+  if (withClients !== undefined) return `the master Service cannot be moved from ${withClients.name} to ${pod.name}`;
   if (pod.orphan) return `pod ${pod.name} was deleted by force while its redis still runs`;
   if (pod.terminating) return `pod ${pod.name} is being deleted`;
   if (isEnding(found.member)) return `the kubelet is stopping the Redis container of ${pod.name}`;
@@ -125,6 +129,36 @@ function awaitCatchUp(context: Context, handoverWanted: WantedChange, lagging: r
   return { ...impossible(context, message, request(context) !== undefined), memory };
 }
 
+/** Returns the replicas that may take over, or why the requested one may not. */
+function fitSuccessors(
+  context: Context,
+  master: RedisMember & { address: Address },
+  masterMayStay: boolean,
+): RedisMember[] | string {
+  const all = handoverCandidates(context.facts, master.address);
+  const candidates = isEnding(master.member) ? all : askedFor(context, all);
+  if (typeof candidates === "string" || !masterMayStay) return candidates;
+  return candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave);
+}
+
+/** Returns the step that waits until the API server and kube-proxy can move the Service; undefined: they can. */
+function awaitService(context: Context, master: MemberFact, handoverWanted: WantedChange): Step | undefined {
+  const held = heldBackByRehearsal(context.facts, master, handoverWanted);
+  if (held !== undefined) return holdBack(context, held);
+  const areReady = proxiesAreReady(context, master.pod, handoverWanted, isEnding(master));
+  return areReady ? undefined : { actions: [], state: "handover", memory: { handoverWanted } };
+}
+
+/** Waits for the rehearsal's answer without a word, and reports a refusal. */
+function holdBack(context: Context, { handoverWanted, refusal }: HeldBack): Step {
+  const memory = { handoverWanted };
+  if (refusal === undefined) return { actions: [], state: "handover", memory };
+  // Only a user's request needs the answer here. Any other change waits, and the Warning about the write quotes it.
+  const isAsked = request(context) !== undefined;
+  const message = `${handoverWanted.cause}, but the master keeps its role, because the API server would not move its Service`;
+  return { ...impossible(context, isAsked ? `${message}: ${refusal}` : message, isAsked), memory };
+}
+
 /** Sorts the sentinels by how many candidates they consider healthy, highest count first. */
 function bestInformed(watching: readonly MonitoringMember[], candidates: readonly RedisMember[]): MonitoringMember[] {
   const healthyIn = ({ master }: MonitoringMember): number =>
@@ -149,12 +183,11 @@ export const handover: Policy = (context): Step => {
   }
   if (sentinelElecting(facts)) return { actions: [], state: "handover", stop: true };
   if (facts.at < memory.handoverNotBefore) return { actions: [], state: "handover" };
-  const all = handoverCandidates(facts, found.address);
-  const candidates = isEnding(found.member) ? all : askedFor(context, all);
+  const withClients = replicaWithClients(context);
   // After a cordon or a failed save, the hand-over is optional. It only helps if the new master has neither problem.
   const masterMayStay = asked === undefined && !isEnding(found.member);
-  if (typeof candidates === "string") return impossible(context, candidates, asked !== undefined);
-  const fit = masterMayStay ? candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave) : candidates;
+  const fit = withClients === undefined ? fitSuccessors(context, found, masterMayStay) : [withClients];
+  if (typeof fit === "string") return impossible(context, fit, asked !== undefined);
   if (fit.length === 0) {
     // A group that is scaled to zero or deleted needs no successor.
     const allEnd = facts.outsiders.length === 0 && redisMembers(facts).every(isEnding);
@@ -174,8 +207,8 @@ export const handover: Policy = (context): Step => {
       asked !== undefined,
     );
   }
-  if (!proxiesAreReady(context, found.member.pod, handoverWanted, isEnding(found.member)))
-    return { actions: [], state: "handover", memory: { handoverWanted } };
+  const wait = withClients === undefined ? awaitService(context, found.member, handoverWanted) : undefined;
+  if (wait !== undefined) return wait;
   if (bySentinel && typeof asked === "string" && facts.members.some(({ pod }) => pod.name === asked)) {
     return impossible(
       context,
@@ -188,7 +221,7 @@ export const handover: Policy = (context): Step => {
   const { eligible, lagging } = worthAPause(context, found, possible);
   if (eligible.length === 0) return awaitCatchUp(context, handoverWanted, lagging);
   const chosen = eligible[0];
-  // A switchover that succeeds removes the request itself (`fulfilsRequest` in act/route-service.ts). A request without a
+  // A switchover that succeeds removes the request itself (`fulfilsRequest` in model/route-patch.ts). A request without a
   // specific pod (such as `any`) gets only one try, so it is also removed after a failure.
   const removeRequest = asked !== undefined && !facts.members.some(({ pod }) => pod.name === asked);
   return afterWorkers(found, handoverWanted, facts.at, {
@@ -212,6 +245,7 @@ export const handover: Policy = (context): Step => {
     ],
     state: "handover",
     stop: true,
+    ...(withClients && { memory: { roleReturnedBy: found.redis.runId } }),
   });
 };
 

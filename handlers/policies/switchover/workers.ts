@@ -13,7 +13,7 @@ export function afterWorkers(master: { address: Address; redis: RedisUp }, wante
   const areAway = !master.redis.hasPatterns || dismissedAt.some((then) => at - then < TRANSFER.workersAwayMs);
   // The workers are back before a second try, so that one begins anew.
   if (areAway || dismissedAt.length >= TRANSFER.dismissals)
-    return dismissedAt.length === 0 ? change : { ...change, memory: { handoverWanted: again } };
+    return dismissedAt.length === 0 ? change : { ...change, memory: { ...change.memory, handoverWanted: again } };
   return {
     actions: [{ kind: "dismiss-workers", master: master.address }],
     state: "handover",

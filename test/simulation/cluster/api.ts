@@ -2,9 +2,12 @@
  * A model of the Kubernetes API server: objects with resourceVersions, conditional writes, watches, and failures.
  * Objects are never changed in place.
  */
+
+import { isDeepStrictEqual } from "node:util";
 import fastJsonPatch, { type Operation } from "fast-json-patch";
 import { errorFromAnswer, type KubeError } from "../../../kube/error.ts";
 import type { Host, World } from "../world/world.ts";
+import { ANSWERS, type Rule, WRITES } from "./admission.ts";
 
 export type Json = { [key: string]: unknown };
 
@@ -65,6 +68,10 @@ export class ApiServer {
   slowMs = 0;
   /** delay of the handlers' watches, in ms */
   staleMs = 0;
+  /** the rule that refuses some writes of the handlers; undefined: there is none */
+  rule: Rule | undefined;
+  /** when the rule has refused a write of each object for the first and the last time */
+  readonly refusals = new Map<string, { readonly first: number; readonly last: number }>();
   /** Answers whether the disruption budgets allow the eviction of this pod. If so, deletes the pod, unless it is a dry run. */
   evict: (pod: string, isDryRun: boolean) => boolean = () => false;
   /** the stored objects, indexed by resource (such as "pods") and then by NAMESPACE/NAME */
@@ -177,6 +184,8 @@ export class ApiServer {
     const { plural, namespace, name, sub } = parts(call.path);
     if (call.method === "GET")
       return name === undefined ? this.#listing(plural, namespace, call.query) : this.#one(plural, namespace, name);
+    this.#admit(call);
+    if (call.query.has("dryRun") && call.method === "PATCH") return this.#one(plural, namespace, name ?? "");
     if (sub === "eviction") return this.#evict(this.#one(plural, namespace, name ?? ""), call.body as Json);
     if (sub === "scale") return this.#patchScale(plural, this.#one(plural, namespace, name ?? ""), call.body as Json);
     if (call.method === "POST") return this.#create(plural, namespace, call.body as Thing);
@@ -187,6 +196,21 @@ export class ApiServer {
       return this.#jsonPatch(plural, namespace, name, call.body as Operation[]);
     if (call.method === "PATCH") return this.#patch(plural, namespace, name, call.body as Json);
     throw failure(405, "MethodNotAllowed", call.method);
+  }
+
+  #admit({ method, path, body }: Call): void {
+    if (this.rule === undefined) return;
+    const { plural, namespace, name = (body as Thing).metadata.name, sub } = parts(path);
+    const stored = this.get(plural, namespace, name);
+    const changesSelector = !isDeepStrictEqual(stored?.spec?.selector, (merge(stored, body) as Thing).spec?.selector);
+    if (!WRITES[this.rule.write]({ method, plural, sub, hasSpec: "spec" in (body as Json), changesSelector })) return;
+    const { now } = this.world;
+    // The dry run of an eviction only asks, and its answer shows in the advice about a crowded node.
+    const isQuestion = (body as { deleteOptions?: Json }).deleteOptions?.dryRun !== undefined;
+    const object = `${plural} ${name}`;
+    if (!isQuestion) this.refusals.set(object, { first: this.refusals.get(object)?.first ?? now, last: now });
+    const { status, reason, message } = ANSWERS[this.rule.answer];
+    throw errorFromAnswer(`${method} ${path}`, status, JSON.stringify({ reason, message }), undefined);
   }
 
   #evict(pod: Thing, eviction: Json): unknown {

@@ -13,6 +13,9 @@ import type { Network } from "../world/network.ts";
 import type { Proc } from "../world/world.ts";
 import { type ApiServer, type Call, selector, type Thing } from "./api.ts";
 
+/** Each way of a dry run takes this long. A random latency would change the course of each recorded plan. */
+const REHEARSAL_MS = 1;
+
 const noAnswer = (reason: string, message: string): KubeError => new KubeError({ status: 0, reason, message });
 
 export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kube {
@@ -25,6 +28,7 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
   function request<T>(wanted: KubeRequest): Promise<T> {
     // There is no Argo CD. The answer draws no random latency, which would change the course of each recorded plan.
     if (wanted.path === ARGO_API) return Promise.reject(new KubeError({ status: 404, reason: "NotFound", message: ARGO_API }));
+    const isRehearsal = wanted.query?.dryRun !== undefined && wanted.method === "PATCH";
     return new Promise((resolve, reject) => {
       let over = false;
       const finish = (run: () => void): void => {
@@ -52,10 +56,10 @@ export function simulatedKube(api: ApiServer, network: Network, proc: Proc): Kub
           if (!(error instanceof KubeError)) throw error;
           run = () => reject(error);
         }
-        if (!isCutOff()) world.schedule(answerMs(), () => finish(run), proc);
+        if (!isCutOff()) world.schedule(isRehearsal ? REHEARSAL_MS : answerMs(), () => finish(run), proc);
       };
       if (isCutOff()) return;
-      world.schedule(requestMs(), () => {
+      world.schedule(isRehearsal ? REHEARSAL_MS + api.slowMs : requestMs(), () => {
         if (isCutOff()) return;
         if (api.state === "refuses") {
           const refused = noAnswer("ConnectionFailed", `${wanted.method} ${wanted.path}: connect ECONNREFUSED`);

@@ -23,6 +23,8 @@ import { disconnectClients, endHold, goodReplicas, hold, own } from "./hold.ts";
  * to the server, preStop waits up to five times as long.
  */
 const HANDLERS_MS = 2000;
+/** Connected handlers get all of a long grace period, except this time in ms. */
+const OWN_ATTEMPTS_MS = 20_000;
 /** Time in ms for which the server keeps running after it has become a replica. */
 const ROUTED_MS = 3000;
 /** Time in ms for which the server stays a held master after a hand-over by the hook. */
@@ -144,7 +146,7 @@ async function handlersAreThere(pod: Pod): Promise<boolean> {
 
 async function chooseWaits(pod: Pod, usableMs: number): Promise<{ handlersMs: number; noReplicaMs: number }> {
   if (!(await handlersAreThere(pod))) return { handlersMs: HANDLERS_MS, noReplicaMs: 2000 };
-  const handlersMs = Math.min(5 * HANDLERS_MS, usableMs / 2);
+  const handlersMs = Math.max(Math.min(5 * HANDLERS_MS, usableMs / 2), usableMs - OWN_ATTEMPTS_MS);
   return { handlersMs, noReplicaMs: Math.min(5000, handlersMs) };
 }
 

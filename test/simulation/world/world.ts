@@ -155,6 +155,17 @@ export class World {
     return event;
   }
 
+  /** Calls `read` with the clocks of a process. It must start no work. */
+  readIn<T>(proc: Proc, read: () => T): T {
+    const before = this.current;
+    this.current = proc;
+    try {
+      return read();
+    } finally {
+      this.current = before;
+    }
+  }
+
   /** Adds a line to the log of the run. */
   log(who: string, what: string): void {
     const line = `${(this.now / 1000).toFixed(4).padStart(9)} ${who.padEnd(16)} ${what}`;

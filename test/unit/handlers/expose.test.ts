@@ -1,13 +1,19 @@
 /** The annotation `expose` sets the type of the master Service. A type that the user set by hand is never reverted. */
+
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { exposure as exposureCheck } from "../../../cli/doctor/exposure-check.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
+import { failedWriteNotices } from "../../../handlers/group/failed-write-notices.ts";
+import { FailedWrites } from "../../../handlers/group/failed-writes.ts";
+import { installationOf } from "../../../handlers/group/missing-rights.ts";
 import { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { exposureChanges, planExpose } from "../../../handlers/owned/exposure.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { writeChange } from "../../../handlers/owned/write.ts";
 import { serviceFact } from "../../../handlers/service/service-fact.ts";
+import type { Kube } from "../../../kube/client.ts";
+import { errorFromAnswer } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { ServiceFact } from "../../../model/facts.ts";
@@ -130,20 +136,24 @@ test("a change that the API server refuses is reported once, and tried again eve
   try {
     const reasons: string[] = [];
     let tries = 0;
+    const failed = new FailedWrites(() => true);
     const options = {
-      kube: {
+      kube: failed.watching({
         mergePatch: async () => {
           tries += 1;
-          throw new Error("exceeded quota");
+          throw errorFromAnswer("PATCH /path", 403, "exceeded quota", undefined);
         },
-      },
+      } as unknown as Kube),
       group: GROUP,
       source: { leading: () => true, involved: () => [] },
+      log: { warn: () => undefined },
       reporter: { report: ({ reason }: { reason: string }) => reasons.push(reason) },
     } as unknown as GroupOptions;
-    const kept = new Reconciler(options, new GroupNotifier(options));
+    const notifier = new GroupNotifier(options);
+    const kept = new Reconciler(options, notifier);
     for (let second = 0; second < 150; second += 1) {
       kept.keep(exposureChanges(fact({}), settings("NodePort")));
+      notifier.replace("write", failedWriteNotices(failed.lasting(), installationOf(options)));
       await vi.advanceTimersByTimeAsync(1000);
     }
     expect(tries).toBe(3);

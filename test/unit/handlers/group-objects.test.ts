@@ -1,6 +1,6 @@
 /** Tests the Kubernetes objects that the handlers create for a group. A group that is being removed gets none. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { GroupNotifier } from "../../../handlers/group/notifier.ts";
+import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { networkPolicyFacts } from "../../../handlers/owned/network-policy.ts";
@@ -29,11 +29,11 @@ afterEach(async () => await api.close());
 
 const isThere = (entry: (string | KubeObject | undefined)[]): entry is [string, NetworkPolicy] => entry[1] !== undefined;
 
-function objects(): GroupObjects {
+function objects(service = (name: string): object | undefined => ({ metadata: { name } })): GroupObjects {
   const group = { namespace: "shop", cluster: "cache" };
   const source = {
     leading: () => true,
-    service: (name: string) => ({ metadata: { name } }),
+    service,
     learnService: () => undefined,
     masterServiceName: () => "cache-master",
     formerMasterServices: () => [],
@@ -68,29 +68,16 @@ test("no object is created or changed for a group that is being removed", async 
   expect(api.seen).toEqual([]);
 });
 
-test("a missing right to create Services is reported once, although the rounds continue", async () => {
-  api.fault = (_, response) => {
-    const message = 'services is forbidden: User "redis-ha" cannot create resource "services" in API group ""';
-    response.writeHead(403).end(JSON.stringify({ kind: "Status", reason: "Forbidden", code: 403, message }));
+test("refused Services are all tried, and do not keep the NetworkPolicy from being written", async () => {
+  const tried: string[] = [];
+  api.fault = ({ method, url = "" }, response) => {
+    if (method !== "POST" || !url.includes("/services")) return false;
+    tried.push(url);
+    response.writeHead(403).end(JSON.stringify({ kind: "Status", reason: "Forbidden", code: 403, message: "exceeded quota" }));
     return true;
   };
-  const report = vi.fn();
-  const source = {
-    leading: () => true,
-    service: () => undefined,
-    masterServiceName: () => "cache-master",
-    masterService: () => undefined,
-    rivals: () => [],
-    involved: () => [],
-  };
-  const group = { namespace: "shop", cluster: "cache" };
-  const given = { kube: api.kube, group, source, log: silentLog(), handlersNamespace: "system", reporter: { report } };
-  const options = given as unknown as GroupOptions;
-  const notifier = new GroupNotifier(options);
-  const made = new GroupObjects(options, notifier);
-  for (const _ of [1, 2, 3]) {
-    expect(await made.ensure(STAYING, LABELLED, undefined)).toBe(true);
-    notifier.reportRound([]);
-  }
-  expect(report.mock.calls).toEqual([[expect.objectContaining({ reason: "RightsMissing" })]]);
+  const made = objects((name) => (name === "cache-master" ? { metadata: { name } } : undefined));
+  expect(await made.ensure(STAYING, LABELLED, undefined)).toBe(true);
+  expect(tried).toHaveLength(2);
+  await vi.waitFor(() => expect(policy()).toContain('"redis-ha.io/client":"cache"'), { timeout: 15_000 });
 });

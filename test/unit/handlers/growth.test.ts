@@ -57,6 +57,8 @@ class Rounds {
         return this.deployment;
       },
       mergePatch: async (path: string, body: unknown) => {
+        // The rehearsal of a failover patches the Service.
+        if (!path.startsWith(PATH)) return;
         this.sent.push([path, body]);
         if (this.refusal !== undefined) throw errorFromAnswer(path, this.refusal, "", undefined);
       },

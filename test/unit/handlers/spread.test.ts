@@ -1,5 +1,8 @@
 /** Tests what a group is said to survive, and when the policy `spread` evicts a pod. */
+
 import { describe, expect, test } from "vitest";
+import { decide } from "../../../handlers/policies/decide.ts";
+import { handoverCandidates } from "../../../handlers/policies/failover/successor.ts";
 import { findMaster } from "../../../handlers/policies/find-master.ts";
 import { spread } from "../../../handlers/policies/placement/spread.ts";
 import type { Step } from "../../../handlers/policies/policy.ts";
@@ -9,7 +12,7 @@ import { freshMemory, type Memory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { SPREAD, STATUS } from "../../../model/timing.ts";
-import type { NodeFact } from "../../../model/workloads/nodes.ts";
+import { CONTROL_PLANE, type NodeFact } from "../../../model/workloads/nodes.ts";
 import {
   asMoveRecord,
   type MoveCheck,
@@ -102,6 +105,7 @@ const APART: Partial<Situation> = {
   redis: { a: "master 1000", b: "replica a 1000", c: "replica a 1000" },
   sentinels: { d: "a 7", e: "a 7", f: "a 7" },
 };
+const SERVER = { labels: { [CONTROL_PLANE]: "true" } };
 const handlersOn = (node: string): Partial<PlacementFacts> => ({
   own: { namespace: "ha", handlers: { deployment: "h", nodes: [node, node] }, webhook: { deployment: "w", nodes: ["n1", "n2"] } },
 });
@@ -126,6 +130,13 @@ describe("what a group survives", () => {
     [{ on: "122123", situation: APART }, /node n2$/, /keeps 0 of the 1 replicas/],
     [{ on: "123", placement: handlersOn("n1") }, /node n1$/, /^AtRisk.*rollout restart deployment h$/],
     [{ on: "123", placement: handlersOn("n2") }, /any one node$/, /^AtRisk.*handlers only on node n2/],
+    [{ on: "312", lastNode: SERVER }, /node n3$/, /^AtRisk.*only control plane.*redis-ha switchover shop\/cache$/],
+    [{ on: "123", lastNode: SERVER }, /any one node$/, /^$/],
+    [
+      { on: "123", situation: { routeFailsSince: "0s" } },
+      /loss of its master, because Service cache-master cannot be moved$/,
+      /^$/,
+    ],
     [{ on: "123", notices: [{ reason: REASON.ArchiveFailing, message: "" }] }, /archive does not record$/, /^$/],
   ])("%j", (given, answer, event) => {
     const { memory, events } = new Rounds().run({ ...given, placement: { ...given.placement, rebalance: false } });
@@ -144,6 +155,31 @@ describe("what a group survives", () => {
     const one = { on: "111", zones: "-" };
     const rounds = new Rounds().run(one).run({ ...one, situation: { pods: { c: "terminating" } } });
     expect(rounds.run(one).events).toEqual([expect.stringMatching(/^ProtectionLimited: the cluster has only one node/)]);
+  });
+});
+
+describe("the node of the only control plane", () => {
+  const successorsOf = (facts: GroupFacts) =>
+    handoverCandidates(facts, { ip: "10.0.0.1", port: 6379 }).map(({ member }) => member.pod.name);
+
+  test("is the last choice for a successor, unless a priority says otherwise or there is a second control plane", () => {
+    const given = { on: "132", lastNode: SERVER };
+    expect(successorsOf(factsOf(given))).toEqual(["c", "b"]);
+    expect(successorsOf(factsOf({ ...given, situation: { pods: { b: "priority=1" } } }))).toEqual(["b", "c"]);
+    const facts = factsOf(given);
+    const nodes = new Map([...(facts.nodes ?? [])].map(([name, node]) => [name, { ...node, ...SERVER }]));
+    expect(successorsOf({ ...facts, nodes })).toEqual(["b", "c"]);
+  });
+
+  test.each([
+    ["312", "b"],
+    ["123", "a"],
+    ["333", "a"],
+  ])("with pods on the nodes %s, the first master is %s", (on, pod) => {
+    const empty = "replica none 0 keys=0";
+    const situation = { redis: { a: empty, b: empty, c: empty }, sentinels: { a: "idle", b: "idle", c: "idle" }, service: {} };
+    const { actions } = decide(factsOf({ on, lastNode: SERVER, situation }), freshMemory(0));
+    expect(actions).toContainEqual({ kind: "claim", pod: expect.objectContaining({ name: pod }) });
   });
 });
 

@@ -30,6 +30,31 @@ async function metricsOf(view: GroupView): Promise<string[]> {
   return (await registry.metrics()).replaceAll(/namespace="shop",group="cache",?/g, "").split("\n");
 }
 
+describe("a Service that does not lead to the master", () => {
+  const STAYED: Round = { service: { selects: "b", record: "b epoch 6" } };
+
+  test.each<[string, Round]>([
+    ["it selects a replica", STAYED],
+    ["it selects no pod", { service: { selects: "x", endpoints: "none" } }],
+    ["it selects all pods", { service: { selects: "x", endpoints: "a b c" } }],
+    ["it does not exist", { service: null }],
+  ])("%s: writes fail, but not in the seconds of a change", (_, round) => {
+    expect(causeAfter(round, { ...round, at: "2900ms" })).toBeUndefined();
+    expect(causeAfter(round, { ...round, at: "3s" })).toBe("not-routed");
+  });
+
+  test("the time runs while a round waits for the API server, and the metric of the alert has the cause", async () => {
+    const view = { ...viewAfter(STAYED), at: START + 3000 };
+    expect(linesOf(view)[0]).toContain("degraded  writes fail: Service cache-master does not lead to the master a");
+    expect(await metricsOf(view)).toContain('redis_ha_group_writes_refused{cause="not-routed"} 1');
+  });
+
+  test("another selector is no fault while only the master is behind it", () => {
+    const round: Round = { service: { selects: "x", endpoints: "a" } };
+    expect(causeAfter(round, { ...round, at: "10s" })).toBeUndefined();
+  });
+});
+
 describe("a master that refuses writes", () => {
   const WAITING = { a: "a 7 unanswered=2s", b: "a 7 unanswered=2s", c: "a 7 unanswered=2s" };
 

@@ -24,10 +24,11 @@ test("the components match the rules (after a change: npm run manifests)", () =>
 
 test("the default installation has no rule", () => {
   const text = JSON.stringify(manifests());
-  for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces", "authorizer.serviceAccount"])
-    expect(text).not.toContain(word);
-  expect(text.match(/authorizer[^)]*\)/g), "only the rules for Leases, Services and NetworkPolicies").toEqual([
+  for (const word of ["redis-ha-pod-security", "redis-ha-chosen-namespaces"]) expect(text).not.toContain(word);
+  expect(text.match(/authorizer[^)]*\)/g), "only the rules for foreign keys, Leases, Services and NetworkPolicies").toEqual([
+    "authorizer.serviceAccount('redis-ha-system', 'redis-ha')",
     "authorizer.group('coordination.k8s.io')",
+    "authorizer.group('')",
     "authorizer.group('')",
     "authorizer.group('networking.k8s.io')",
   ]);
