@@ -17,6 +17,8 @@ import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
 import type { FailedWrite, Rehearsal } from "./status/failed-writes.ts";
 import type { Reach } from "./status/unreached.ts";
 import type { SecretUsers, UsersFact, UsersProblem } from "./users/acl-users.ts";
+import type { PasswordFacts } from "./users/passwords.ts";
+import type { GivenUsers } from "./users/separate-users.ts";
 import type { UserRecord } from "./users/user-record.ts";
 import type { JoinedClaims } from "./volumes/joined-claims.ts";
 import type { NodeLoss, Nodes } from "./workloads/nodes.ts";
@@ -376,7 +378,7 @@ export interface ClaimFact {
  */
 export type PauseState = "possible" | "abandoned" | "ended";
 
-export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserServiceFacts {
+export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserServiceFacts, PasswordFacts {
   readonly group: GroupId;
   /** when these facts were read, by the monotonic clock `steadyNow`; use it to compute durations */
   readonly at: number;
@@ -409,8 +411,8 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserS
   readonly currentRevision?: string | Unread | undefined;
   /** the group's servers ask for a password */
   readonly hasPassword?: boolean;
-  /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
-  readonly loginsPending?: boolean;
+  /** absent: no pod has had separate users, or this process does not lead */
+  readonly givenUsers?: readonly GivenUsers[] | undefined;
   /** the claims of the pods, of the recorded masters and of their StatefulSets; read only after a total outage */
   readonly claims?: readonly ClaimFact[] | undefined;
   /** absent: the pods do not get their claims from one pool */

@@ -6,6 +6,8 @@ import type { RecentOffsets } from "./servers/caught-up.ts";
 import type { ClientErrors, Disconnections } from "./servers/client-errors.ts";
 import type { CopiesMemory } from "./servers/full-syncs.ts";
 import type { CausesMemory } from "./status/causes.ts";
+import type { PasswordMemory } from "./users/passwords.ts";
+import type { Users } from "./users/separate-users.ts";
 import type { SpreadMemory, Survival } from "./workloads/survival.ts";
 import type { PlannedWrites } from "./workloads/workloads.ts";
 
@@ -106,6 +108,10 @@ export interface Memory extends CausesMemory, CopiesMemory {
   };
   /** detects stuck replicas: since when each connecting replica (by pod UID) has been missing from the master's INFO */
   readonly unlistedSince?: ReadonlyMap<string, number> | undefined;
+  /** absent: this process leads no change of the password, or has not asked the servers yet */
+  readonly password?: PasswordMemory | undefined;
+  /** the users that this leader has last seen on every server of a group with separate users */
+  readonly usersOfAll?: Users | undefined;
   readonly services?: ServicesMemory;
   readonly clientErrors?: ClientErrors;
   /** by pod UID */

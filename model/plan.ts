@@ -10,6 +10,8 @@ import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
 import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./servers/full-sync-actions.ts";
 import type { UserChange } from "./users/acl-users.ts";
+import type { ChangePasswordAction, SettlePasswordsAction } from "./users/passwords.ts";
+import type { SetUsersAction } from "./users/separate-users.ts";
 import type { JoinedClaims } from "./volumes/joined-claims.ts";
 import type { MoveRecord } from "./workloads/survival.ts";
 import type { GrowAction, RenewDeadlineAction } from "./workloads/workloads.ts";
@@ -403,6 +405,9 @@ export type Action =
   | ConfigureRedisAction
   | CopySettingsAction
   | CopyUsersAction
+  | SetUsersAction
+  | ChangePasswordAction
+  | SettlePasswordsAction
   | CarryOverAction
   | MonitorAction
   | HelloAction

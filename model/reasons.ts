@@ -207,9 +207,33 @@ export const CLAIM_REASON = REASON.WaitingForPods;
 /** Whether a master record is a claim. */
 export const isClaim = ({ reason }: { readonly reason: string }): boolean => reason === CLAIM_REASON;
 
+const CAUSES: readonly Reason[] = [
+  REASON.Stalled,
+  REASON.ServerKilled,
+  REASON.MemoryLow,
+  REASON.MaxmemoryReached,
+  REASON.MaxclientsReached,
+  REASON.BufferLimitReached,
+  REASON.MasterUnreachable,
+  REASON.StartRefused,
+  REASON.CannotSave,
+  REASON.WritesAtReplica,
+  REASON.ScriptsMissing,
+  REASON.CopyFailed,
+  REASON.CopyPostponed,
+  REASON.ObjectNotWritten,
+  REASON.ServiceTypeRefused,
+  REASON.NetworkPolicyRefused,
+  REASON.RightsMissing,
+];
+
+/** The Warnings about a stall, a kill, a limit or a refused write. `doctor` and the list of `status` repeat their messages. */
+export const NAMES_A_CAUSE: ReadonlySet<string> = new Set<Reason>(CAUSES);
+
 /** The Events of these reasons have the type Warning. */
 export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   ...HALTED,
+  ...CAUSES,
   REASON.NotInjected,
   REASON.SecretRestored,
   REASON.PasswordNotChanged,
@@ -217,18 +241,10 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.GroupCertificateStale,
   REASON.GroupCertificateUnusable,
   REASON.TlsProcessFailed,
-  REASON.ServiceTypeRefused,
   REASON.ServiceRepaired,
   REASON.ServiceUnusable,
   REASON.ServiceHeadless,
-  REASON.WritesAtReplica,
-  REASON.ScriptsMissing,
   REASON.NamespaceOverBudget,
-  REASON.RightsMissing,
-  REASON.ObjectNotWritten,
-  REASON.NetworkPolicyRefused,
-  REASON.StartRefused,
-  REASON.CannotSave,
   REASON.InvalidSettings,
   REASON.SettingsDiffer,
   REASON.SettingRefused,
@@ -237,8 +253,6 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.UsersNotStored,
   REASON.AdoptionBlocked,
   REASON.NotCarriedOver,
-  REASON.CopyFailed,
-  REASON.CopyPostponed,
   REASON.CopyBrokenOff,
   REASON.InvalidReply,
   REASON.SelectorRepaired,
@@ -270,13 +284,6 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.ClaimUnavailable,
   REASON.QuorumLost,
   REASON.AtRisk,
-  REASON.Stalled,
-  REASON.ServerKilled,
-  REASON.MemoryLow,
-  REASON.MaxmemoryReached,
-  REASON.MaxclientsReached,
-  REASON.BufferLimitReached,
-  REASON.MasterUnreachable,
   REASON.ActFailed,
 ]);
 

@@ -3,9 +3,9 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { nextStep } from "../../model/advice/next-step.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
-import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
+import { levelOf, NAMES_A_CAUSE, REASON, ROUTINE } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
-import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
+import { withHelp } from "../../model/status/causes.ts";
 import { memoryText } from "../../model/status/pod-remarks.ts";
 import { isBehind } from "../../model/status/status.ts";
 import { meaningOf } from "../../model/status/step-meanings.ts";

@@ -16,6 +16,7 @@ import { breakCopy, tuneCopies } from "./full-syncs.ts";
 import { returnService, takeService } from "./further-services.ts";
 import { handover } from "./handover.ts";
 import { claim, markPod, markService, recordClaims, recordTuning, restoreRecord } from "./marks.ts";
+import { changePassword, settlePasswords } from "./passwords.ts";
 import { pause, unpause } from "./pause.ts";
 import { promote } from "./promote.ts";
 import { attach, configureRedis, demoteUnused, resume } from "./redis.ts";
@@ -23,6 +24,7 @@ import { release } from "./release.ts";
 import { markRestoration, order, replicate, stopWrites, unmonitor } from "./restore.ts";
 import { route } from "./route-service.ts";
 import { forget, giveSlot, hello, monitor, restartSentinel, sentinelFailover, setSentinel } from "./sentinel-commands.ts";
+import { setUsers } from "./set-users.ts";
 import { copy } from "./sync-with-plain.ts";
 
 type Kind = Action["kind"];
@@ -34,7 +36,7 @@ export interface ActionKind<A extends Action> {
    * The part of the round in which the action runs:
    * - "first": these actions run one at a time, before all others.
    * - "parallel": these actions run next, all at the same time.
-   * - "background": the round does not wait for these actions, which only write to the API server or to an archiver.
+   * - "background": the round does not wait for these actions. They write to the API server or to an archiver, or set users.
    */
   readonly phase: "first" | "parallel" | "background";
   /**
@@ -72,7 +74,10 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   adopt: { run: adopt, phase: "first", changesRoles: true, retry: "handover" },
   release: { run: release, phase: "first", changesRoles: true, retry: "handover" },
   "stop-writes": { run: stopWrites, phase: "first", changesRoles: true, retry: "next-round" },
+  // Not `parallel`: the other actions give the new password to sentinels and replicas.
+  "settle-passwords": { run: settlePasswords, phase: "first", changesRoles: false, retry: "next-round" },
 
+  "change-password": { run: changePassword, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restore-record": { run: restoreRecord, phase: "parallel", changesRoles: false, retry: "next-round" },
   demote: { run: demoteUnused, phase: "parallel", changesRoles: true, retry: "next-round" },
   attach: { run: attach, phase: "parallel", changesRoles: true, retry: "next-round" },
@@ -91,6 +96,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   unmonitor: { run: unmonitor, phase: "parallel", changesRoles: true, retry: "next-round" },
   replicate: { run: replicate, phase: "parallel", changesRoles: true, retry: "next-round" },
 
+  "set-users": { run: setUsers, phase: "background", changesRoles: false, retry: "next-round" },
   order: { run: order, phase: "background", changesRoles: false, retry: "next-round" },
   "mark-restoration": { run: markRestoration, phase: "background", changesRoles: false, retry: "next-round" },
   evict: { run: evict, phase: "background", changesRoles: false, retry: "next-round" },

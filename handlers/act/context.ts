@@ -8,10 +8,20 @@ import type { GroupLinks } from "../observe/group-links.ts";
 import type { Link } from "../redis/link.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 
+/** The group's passwords, which a plan names only by their hashes (secrets/passwords.ts). */
+export interface Passwords {
+  readonly inUse: string | undefined;
+  readonly others: readonly string[];
+  withHash(hash: string): string | undefined;
+  isWanted(hash: string): boolean;
+  settle(inUse: string, over: readonly string[]): void;
+}
+
 export interface ActContext {
   readonly kube: Kube;
   readonly group: GroupId;
   readonly links: GroupLinks;
+  readonly passwords: Passwords;
   readonly endpoints: Endpoints;
   /**
    * Whether this process has held the Lease without a break since the round began. During a break, another leader may

@@ -1,7 +1,10 @@
-/** Gives a Redis or a Sentinel the users that policies/users/needed-users.ts has chosen. */
-import { RULES, replicaPassword, USER, type Users } from "../../model/users/separate-users.ts";
-import type { Link } from "../redis/link.ts";
-import { hashOf } from "./logins.ts";
+/** Gives a Redis or a Sentinel the users that policies/users/separate-users.ts has chosen. */
+import { REASON } from "../../model/reasons.ts";
+import { RULES, replicaPassword, type SetUsersAction, USER, type Users } from "../../model/users/separate-users.ts";
+import { mustLogInAgain, noteGivenUsers } from "../observe/given-users.ts";
+import { hashOf } from "../observe/logins.ts";
+import { type ActContext, type ActResult, DONE, failed, messageOf } from "./context.ts";
+import { use } from "./passwords.ts";
 
 export interface UsersStep {
   readonly part: "redis" | "sentinel";
@@ -36,7 +39,37 @@ export function aclCommands({ part, startedSeparate, users, passwords, setsMaste
   return commands;
 }
 
-/** Sets the ACL users of one server. If any commands fail, rejects with the first error. */
-export async function setUsers(link: Link, step: UsersStep): Promise<void> {
-  for (const answer of await link.all(aclCommands(step))) if (answer instanceof Error) throw answer;
+export async function setUsers(context: ActContext, action: SetUsersAction): Promise<ActResult> {
+  const given = await Promise.all(action.servers.map((server) => giveUsers(context, action, server)));
+  const loggedIn = await Promise.all(action.separate.map((uid) => logInAgain(context, uid)));
+  return [...given, ...loggedIn].find(({ outcome }) => outcome === "failed") ?? DONE;
+}
+
+async function giveUsers(
+  { links, log }: ActContext,
+  { users, separate, setsMasterUser }: SetUsersAction,
+  { pod, uid, part, startedSeparate, lastTry, lacksUsers }: SetUsersAction["servers"][number],
+): Promise<ActResult> {
+  const link = links.linkTo(uid, part);
+  if (link === undefined) return DONE;
+  const answers = await link.all(aclCommands({ part, startedSeparate, users, passwords: links.ownPasswords, setsMasterUser }));
+  const error = answers.find((answer) => answer instanceof Error);
+  noteGivenUsers(link, error === undefined ? users : undefined);
+  if (error !== undefined) return failed(`the users of the ${part} of ${pod}: ${messageOf(error)}`);
+  if (lastTry?.users !== users) log(REASON.UsersChanged, "the server has the users that the group needs", { pod, part, users });
+  if (lacksUsers) for (const sentinel of separate.flatMap((one) => links.sentinelLink(one) ?? [])) mustLogInAgain.add(sentinel);
+  return DONE;
+}
+
+/** A sentinel never repeats a refused login by itself, and would report that server as down for good. */
+async function logInAgain({ links }: ActContext, uid: string): Promise<ActResult> {
+  const link = links.sentinelLink(uid);
+  if (link?.state !== "up" || links.own === undefined || !mustLogInAgain.has(link)) return DONE;
+  try {
+    await use(link, "sentinel", links.own.password, links.masterName);
+  } catch (error) {
+    return failed(`a sentinel could not log in again: ${messageOf(error)}`);
+  }
+  mustLogInAgain.delete(link);
+  return DONE;
 }

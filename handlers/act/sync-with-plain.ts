@@ -30,7 +30,7 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
         return refused(source === undefined ? `redis-ha is not connected to ${action.from.ip}` : NOT_LEADING);
       await source.call(["REPLICAOF", "NO", "ONE"]);
     }
-    // Clear `masteruser`, because a plain server has only the user `default`. After the adoption, secrets/group-users.ts
+    // Clear `masteruser`, because a plain server has only the user `default`. After the adoption, `separateUsers`
     // restores the setting.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);

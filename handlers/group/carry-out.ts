@@ -9,12 +9,12 @@ import type { Action } from "../../model/plan.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { ACTIONS, act } from "../act/actions.ts";
-import { type ActContext, type ActResult, messageOf } from "../act/context.ts";
+import { type ActContext, type ActResult, messageOf, type Passwords } from "../act/context.ts";
 import { keepTimeline } from "../act/keep-timeline.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { nextTryAfterMs } from "../policies/failover/attempts.ts";
-import type { GroupNotifier } from "./notifier.ts";
-import type { GroupOptions } from "./source.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 
 export interface CarriedOut {
   /** the actions changed the facts: start another round at once */
@@ -26,6 +26,7 @@ export interface CarriedOut {
 export class CarryOut {
   readonly #options: GroupOptions;
   readonly #links: GroupLinks;
+  readonly #passwords: Passwords;
   readonly #notifier: GroupNotifier;
   readonly #recordTimeline: (timeline: Timeline) => void;
   readonly #onService: (() => void) | undefined;
@@ -37,6 +38,7 @@ export class CarryOut {
   constructor(parts: {
     options: GroupOptions;
     links: GroupLinks;
+    passwords: Passwords;
     notifier: GroupNotifier;
     /** the newest facts of the group */
     facts: () => GroupFacts | undefined;
@@ -46,6 +48,7 @@ export class CarryOut {
   }) {
     this.#options = parts.options;
     this.#links = parts.links;
+    this.#passwords = parts.passwords;
     this.#notifier = parts.notifier;
     this.#facts = parts.facts;
     this.#recordTimeline = parts.recordTimeline;
@@ -87,7 +90,8 @@ export class CarryOut {
     // Removing a user's request bypasses the write limit. Otherwise the next round would carry out the request again.
     const removesRequest = action.kind === "mark-service" && action.clearRequests.length > 0;
     // The policies of a Deployment limit their writes themselves, and would not plan a skipped one again soon.
-    const isLimited = !removesRequest && action.kind !== "order" && !("deployment" in action);
+    const isForServers = action.kind === "order" || action.kind === "set-users";
+    const isLimited = !removesRequest && !isForServers && !("deployment" in action);
     if (isLimited && !this.#admitWrite()) return;
     this.#inFlight.add(key);
     const write = async (): Promise<void> => {
@@ -126,6 +130,7 @@ export class CarryOut {
       kube,
       group,
       links: this.#links,
+      passwords: this.#passwords,
       log: (reason, message, fields) => this.#notifier.log(reason, message, fields),
       endpoints: source.endpoints,
       get facts() {

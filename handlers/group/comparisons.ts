@@ -14,9 +14,9 @@ import type { GroupLinks } from "../observe/group-links.ts";
 import { readProfile } from "../observe/server-profile.ts";
 import { compareServers } from "../policies/adoption/compare-servers.ts";
 import { type CopyPair, copyPair } from "../policies/adoption/server-pair.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { serverStart } from "../watch/server-start.ts";
-import type { GroupNotifier } from "./notifier.ts";
-import type { GroupOptions } from "./source.ts";
 
 /** How long a round waits for the API server. A release cannot wait longer, because its old pod is being deleted. */
 const PODS_MS = 2000;

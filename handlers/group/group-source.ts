@@ -26,6 +26,7 @@ import { networkPolicyFacts } from "../owned/network-policy.ts";
 import { MAX_FORMER } from "../owned/service-repairs.ts";
 import { askSlices, EndpointsView } from "../service/endpoints-view.ts";
 import { isOwn, serviceFact } from "../service/service-fact.ts";
+import type { GroupSource } from "../shared/source.ts";
 import { addressState } from "../watch/address-state.ts";
 import { claimsLike } from "../watch/claims.ts";
 import type { Indexes } from "../watch/indexes.ts";
@@ -35,7 +36,6 @@ import type { ProxyWatch } from "../watch/proxy-watch.ts";
 import { rivalsOf } from "../watch/rivals.ts";
 import { settingsPod, withLastValid } from "../watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "../watch/workload-refs.ts";
-import type { GroupSource } from "./source.ts";
 
 /** The watches and caches that all groups share. */
 export interface Watches {

@@ -8,9 +8,9 @@ import { ADVICE } from "../../model/advice/catalogue.ts";
 import { REQUEST, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { serviceFact } from "../service/service-fact.ts";
-import type { GroupNotifier } from "./notifier.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { requestsOn } from "./refused-requests.ts";
-import type { GroupOptions } from "./source.ts";
 
 const hasRequest = ({ metadata }: Service): boolean =>
   Object.values(REQUEST).some((key) => metadata?.annotations?.[key] !== undefined);

@@ -1,9 +1,11 @@
 /** Prepares a group for each round: makes sure that its Secret and Services exist, and reads its password. */
+
 import { getServers } from "node:dns";
 import type { GroupFacts, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
+import type { FailedWrite } from "../../model/status/failed-writes.ts";
 import { messageOf } from "../act/context.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { budgetChanges } from "../owned/disruption-budget.ts";
@@ -14,16 +16,16 @@ import { Reconciler } from "../owned/reconcile.ts";
 import { GroupServices } from "../owned/services.ts";
 import type { UserCredential } from "../redis/redis-client.ts";
 import { GroupTls } from "../secrets/certificates.ts";
-import { GroupUsers } from "../secrets/group-users.ts";
 import { GroupPasswords } from "../secrets/passwords.ts";
 import { GroupSecret } from "../secrets/secret.ts";
 import { SystemSecret } from "../secrets/system-secret.ts";
+import { installationOf, isRefusedRead, missingRight, refusedSecret, reportingRefusedSecrets } from "../shared/missing-rights.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { invalidSettingsNotice } from "../watch/valid-settings.ts";
+import { failedWriteNotices } from "./failed-write-notices.ts";
 import { answerMisplacedRequests } from "./misplaced-requests.ts";
-import { isRefusedRead, missingRight, refusedSecret, reportingRefusedSecrets } from "./missing-rights.ts";
-import type { GroupNotifier } from "./notifier.ts";
 import { refuseRequests } from "./refused-requests.ts";
-import type { GroupOptions } from "./source.ts";
 
 /** The name servers of a pod do not change while it runs. */
 const RESOLVERS: readonly string[] = getServers();
@@ -39,10 +41,10 @@ function openForOutsiders(settings: GroupSettings): GroupSettings {
 export class GroupObjects {
   readonly #options: GroupOptions;
   readonly #notifier: GroupNotifier;
+  readonly #wake: () => void;
   readonly #secret: GroupSecret;
   readonly passwords: GroupPasswords;
   readonly #system: SystemSecret;
-  readonly users: GroupUsers;
   readonly tls: GroupTls;
   readonly #services: GroupServices;
   readonly #budgets: Reconciler;
@@ -54,14 +56,14 @@ export class GroupObjects {
   #problem: Notice | undefined;
   #invalid: Notice | undefined;
 
-  constructor(given: GroupOptions, notifier: GroupNotifier) {
+  constructor(given: GroupOptions, notifier: GroupNotifier, wake: () => void) {
     const options = { ...given, kube: reportingRefusedSecrets(given, notifier) };
     this.#options = options;
     this.#notifier = notifier;
+    this.#wake = wake;
     this.passwords = new GroupPasswords(options, notifier);
     this.#secret = new GroupSecret(options, notifier, this.passwords);
     this.#system = new SystemSecret(options, notifier);
-    this.users = new GroupUsers(options, notifier, this.#system);
     this.tls = new GroupTls(options, notifier);
     this.#services = new GroupServices(options, notifier);
     this.#budgets = new Reconciler(options, notifier);
@@ -75,11 +77,6 @@ export class GroupObjects {
     return this.#invalid ?? this.#secret.halted ?? this.#system.halted ?? this.#problem ?? this.#services.halted;
   }
 
-  /** Whether the password has been read, or the group is known to have none. */
-  get passwordKnown(): boolean {
-    return this.#secret.known;
-  }
-
   /** The credentials with which redis-ha logs in to pods that have `users: separate`, the newest first. */
   get systemLogins(): readonly UserCredential[] {
     return this.#system.logins;
@@ -91,10 +88,30 @@ export class GroupObjects {
   }
 
   /**
-   * Called when the group has no pods left. The Secrets are read again when new pods come, because the namespace and
-   * its Secrets may have been deleted by then.
+   * Starts the work on the group's objects, and waits for what a round cannot do without. Returns whether the round can go on.
+   * @param before the facts of the previous round
    */
-  onEmpty(): void {
+  async prepare(pods: readonly PodFact[], settings: GroupSettings, before: GroupFacts | undefined): Promise<boolean> {
+    this.#options.pools?.look(this.#wake);
+    this.#reportFailedWrites(pods);
+    if (pods.length > 0) return await this.ensure(pods, settings, before);
+    this.#withoutPods();
+    return this.#secret.known;
+  }
+
+  /** No policy does this, because a refused Secret or Service can leave the group without facts. */
+  #reportFailedWrites(pods: readonly PodFact[]): void {
+    const { failedWrites } = this.#options;
+    const isOfPod = ({ purpose }: FailedWrite): boolean => purpose === "pod" || purpose === "eviction";
+    failedWrites?.forget((write) => pods.length === 0 || (isOfPod(write) && !pods.some(({ name }) => name === write.name)));
+    this.#notifier.replace("write", failedWriteNotices(failedWrites?.lasting() ?? [], installationOf(this.#options)));
+  }
+
+  /**
+   * Creates nothing, because the namespace may be about to be deleted. Keeps the password, because the servers of
+   * force-deleted pods can still run for a while. The Secrets are read again when new pods come.
+   */
+  #withoutPods(): void {
     const { source } = this.#options;
     this.#secret.onEmpty();
     this.#system.onEmpty();
@@ -172,11 +189,11 @@ export class GroupObjects {
       // A refused write is reported with all others (failed-writes.ts).
       if (right !== undefined && refusedSecret(error) === undefined && isRefusedRead(error))
         this.#notifier.raise(right, group.cluster);
-      if (!this.passwordKnown) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
+      if (!this.#secret.known) this.#problem = right ?? { reason: REASON.ActFailed, message: messageOf(error) };
       this.#notifier.logFailure("the Secret of the group could not be read or created", {
         err: messageOf(error),
       });
-      return this.passwordKnown;
+      return this.#secret.known;
     }
   }
 }

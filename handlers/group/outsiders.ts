@@ -12,9 +12,9 @@ import { hasOwnData, mayBeOutside } from "../policies/adoption/adopt.ts";
 import { plainPodIsCurrent } from "../policies/recovery/newest-claim.ts";
 import { haveAllRestarted } from "../policies/recovery/replaced-claims.ts";
 import { mayHaveStartedOver } from "../policies/recovery/start-over.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import type { OutsiderPods } from "../watch/workload-refs.ts";
-import type { GroupNotifier } from "./notifier.ts";
-import type { GroupOptions } from "./source.ts";
 
 export type FoundOutside = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "furtherOutsiders" | "claims" | "leaving">;
 

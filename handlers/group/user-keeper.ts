@@ -19,8 +19,8 @@ import { findMaster } from "../policies/find-master.ts";
 import { readServers, type Situation, type UserConflict, updateUserRecord } from "../policies/users/update-user-record.ts";
 import { hasKeptUsers, readKeptUsers, writeKeptUsers } from "../secrets/kept-users.ts";
 import { plainText } from "../secrets/user-record-text.ts";
-import type { GroupNotifier } from "./notifier.ts";
-import type { GroupOptions } from "./source.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 
 /**
  * - `writeMs`: the pause after a write. It limits what a server that changes its users all the time can cause.

@@ -8,7 +8,6 @@ import { MemoryRoom } from "../../model/limits/memory-room.ts";
 import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Reporter } from "../../report/report.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { NamespaceTls } from "../tls/namespace-tls.ts";
 import { TlsSupervisor } from "../tls/supervisor.ts";
 import { podRef } from "../watch/workload-refs.ts";
@@ -82,6 +81,15 @@ export interface BudgetOptions {
   readonly fairLimit?: number | undefined;
 }
 
+/** The limits that a group shares with the other groups of its namespace. */
+export interface GroupBudgets {
+  readonly cpu: CpuBudget;
+  readonly output: OutputBudget;
+  readonly replies: () => ReplyMemory;
+  readonly certificates: CertificateMemory;
+  readonly tls: NamespaceTls;
+}
+
 export class NamespaceBudgets {
   /** for pods, Services and EndpointSlices of groups */
   readonly memory: MemoryBudget;
@@ -142,7 +150,7 @@ export class NamespaceBudgets {
   }
 
   /** The limits for a new group of this namespace. */
-  forGroupIn(namespace: string): Required<Pick<GroupOptions, "cpu" | "output" | "replies" | "certificates" | "tls">> {
+  forGroupIn(namespace: string): GroupBudgets {
     const output = this.#output.get(namespace) ?? new OutputBudget(() => this.#exceeded.set(namespace, "writes"));
     this.#output.set(namespace, output);
     return {

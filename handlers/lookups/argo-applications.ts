@@ -9,7 +9,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { CoreEvent } from "../../kube/types.ts";
 import { ifRead } from "../../model/lookup.ts";
 import { ARGO_CD_MS, LOOKUP_MS } from "../../model/timing.ts";
-import type { ArgoApplication } from "../../model/workloads/argo-cd.ts";
+import type { ArgoApplication, ArgoCd } from "../../model/workloads/argo-cd.ts";
 import type { Logger } from "../../report/log.ts";
 import { Lookup } from "./lookup.ts";
 
@@ -31,13 +31,6 @@ interface SyncHistory {
   status?: { readonly isOutOfSync: boolean; readonly since: number };
   lastSuccessAt: number;
   selfHeals: number;
-}
-
-/** All groups share these answers. Nothing is read while no group asks. */
-export interface ArgoCd {
-  readonly mayBeInstalled: (at: number) => Promise<boolean>;
-  /** Costly: to select some Events, the API server reads all from etcd. */
-  readonly stuckApplications: (wallTime: number) => readonly ArgoApplication[];
 }
 
 export function lookUpArgoCd(kube: Kube, log: Logger, namespace: string | undefined): ArgoCd {

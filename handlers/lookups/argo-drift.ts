@@ -7,7 +7,7 @@ import { ifRead } from "../../model/lookup.ts";
 import { LABEL, MANAGED_BY } from "../../model/names.ts";
 import { ARGO_CD_MS, LOOKUP_MS } from "../../model/timing.ts";
 import { type ArgoDrift, type ArgoTracking, argoTrackingOf, tracks } from "../../model/workloads/argo-cd.ts";
-import type { GroupOptions, GroupSource } from "../group/source.ts";
+import type { GroupOptions, GroupSource } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 import { findWorkload } from "./workloads.ts";
 

@@ -7,8 +7,8 @@ import { readOnce } from "../../model/derived.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Declarations } from "../../model/servers/start-checksums.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { type ReadServer, readServers } from "../policies/users/update-user-record.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 import { findWorkload } from "./workloads.ts";
 

@@ -4,10 +4,10 @@ import { ifRead, type Unread } from "../../model/lookup.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
 import type { WorkloadFact } from "../../model/workloads/workloads.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { mayGrowSoon, singlePods } from "../policies/workloads/growth.ts";
 import { loneMaster } from "../policies/workloads/leaving.ts";
 import { deploymentsAwaitingWork } from "../policies/workloads/progress-deadline.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { Lookup, LookupOfEach, type Need } from "./lookup.ts";
 import { findWorkload } from "./workloads.ts";
 

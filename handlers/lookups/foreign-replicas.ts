@@ -7,9 +7,9 @@ import { redisUp } from "../../model/members.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
 import { isJobPod } from "../../model/workloads/job-pods.ts";
 import type { ForeignReplica } from "../../model/workloads/other-controllers.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { deploymentName } from "../pool/state.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { hasEnded } from "../watch/pod-fact.ts";
 

@@ -2,7 +2,7 @@
 
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { lookUpArgoDrift } from "./argo-drift.ts";
 import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";

@@ -2,7 +2,7 @@
 
 import { asPlainNames, type PlainNames, UNKNOWN_NAMES } from "../../model/adoption/pod-hostname.ts";
 import type { PodFact } from "../../model/facts.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { findWorkload } from "./workloads.ts";
 
 export async function readPlainNames({ kube, group }: GroupOptions, pod: PodFact | undefined): Promise<PlainNames> {

@@ -9,9 +9,9 @@ import type { GroupFacts, PodFact } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Obstacle } from "../../model/status/causes.ts";
 import { CAUSES } from "../../model/timing.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { mayBeProbe, restartByKubelet } from "../policies/diagnosis/kills.ts";
 import { VAGUE } from "../policies/diagnosis/stalls.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { LookupOfEach, type Need, ONCE } from "./lookup.ts";
 

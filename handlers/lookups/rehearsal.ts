@@ -12,10 +12,10 @@ import { LABEL } from "../../model/names.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import type { Rehearsal } from "../../model/status/failed-writes.ts";
 import { REHEARSAL, ROUTING } from "../../model/timing.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { answerOf } from "../model/api-answer.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { routePatch } from "../model/route-patch.ts";
+import type { GroupOptions } from "../shared/source.ts";
 
 export function lookUpRehearsal(
   options: GroupOptions & { readonly wake: () => void },

@@ -5,7 +5,7 @@
 import type { PodFact } from "../../model/facts.ts";
 import { ifRead } from "../../model/lookup.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 
 /** The function returns the name of that pod; undefined: there is none, or the search has not ended yet. */

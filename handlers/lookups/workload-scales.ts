@@ -8,7 +8,7 @@ import type { ScaleFacts, UnstartedVolume } from "../../model/workloads/other-co
 import { workloadInName } from "../../model/workloads/pod-names.ts";
 import { placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 import { readWorkload } from "./workloads.ts";
 

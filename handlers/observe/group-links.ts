@@ -91,8 +91,7 @@ export class GroupLinks {
     own: readonly UserCredential[] = [],
   ): void {
     this.#own = own;
-    this.#password = password;
-    this.#passwords = password === undefined ? others : [password, ...others];
+    this.usePasswords(password, others);
     // The webhook refuses a change of `master-name` in a running group. If the pods have different names anyway, use
     // the name of the oldest pod.
     const [oldest] = pods.filter(({ ended }) => !ended).sort((a, b) => a.createdAt - b.createdAt);
@@ -100,6 +99,12 @@ export class GroupLinks {
     this.closeUnused(pods);
     for (const pod of pods)
       if (!this.#members.has(pod.uid) && pod.ip !== undefined && !pod.ended) this.#members.set(pod.uid, this.#open(pod, pod.ip));
+  }
+
+  /** Sets the passwords of `sync`. */
+  usePasswords(password: string | undefined, others: readonly string[]): void {
+    this.#password = password;
+    this.#passwords = password === undefined ? others : [password, ...others];
   }
 
   /**
@@ -235,6 +240,10 @@ export class GroupLinks {
     return this.#members.get(uid)?.sentinel;
   }
 
+  linkTo(uid: string, part: "redis" | "sentinel"): Link | undefined {
+    return this.#members.get(uid)?.[part];
+  }
+
   /** The link to the member's Redis at this address. If the address was reused, prefers the pod that has it now. */
   redisLinkAt(address: Address): Link | undefined {
     const all = [...this.#members.values()].filter(({ ip, redis }) => ip === address.ip && redis?.options.port === address.port);
@@ -276,6 +285,11 @@ export class GroupLinks {
   /** The login of redis-ha's own user; undefined: no pod has separate users. */
   get own(): UserCredential | undefined {
     return this.#own[0];
+  }
+
+  /** All passwords of redis-ha's own user, the current one first. */
+  get ownPasswords(): string[] {
+    return this.#own.map(({ password }) => password);
   }
 
   /** Whether the group was stopped. */

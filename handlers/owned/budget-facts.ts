@@ -7,7 +7,7 @@ import { selects } from "../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../kube/types.ts";
 import { budgetName, LABEL, MANAGED_BY, sentinelBudgetName } from "../../model/names.ts";
 import { isJobPod } from "../../model/workloads/job-pods.ts";
-import type { BudgetFacts, BudgetPart } from "./disruption-budget.ts";
+import type { BudgetFacts, BudgetPart } from "../shared/object-facts.ts";
 
 /**
  * Controllers for which Kubernetes can compute the expected number of pods. If a budget selects a pod without such a

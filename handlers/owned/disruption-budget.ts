@@ -1,9 +1,11 @@
 /** Decides which PodDisruptionBudgets a group needs, and builds their specs (docs/design/objects.md). Has no side effects. */
+
 import type { ServiceFact } from "../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { listed } from "../../model/text/short.ts";
+import type { BudgetFacts } from "../shared/object-facts.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import { same } from "./same.ts";
 
@@ -19,37 +21,6 @@ const STEADY_MS = 5000;
  * - "redis": the pods that run Redis.
  * - "sentinels": the pods that run only a sentinel (role sentinel).
  */
-export type BudgetPart = "redis" | "sentinels";
-
-export interface BudgetFacts {
-  readonly part: BudgetPart;
-  /** the name of the budget that redis-ha makes */
-  readonly name: string;
-  /** the number of pods of this part that have not ended and are not being deleted */
-  readonly pods: number;
-  readonly ready: number;
-  /** the pods that no Deployment or StatefulSet manages */
-  readonly unscaled: readonly string[];
-  /**
-   * The instance labels of Jobs' pods that an earlier release has injected. The budget must not select them: even a finished
-   * one makes Kubernetes refuse every eviction. The handlers have no right to remove their labels.
-   */
-  readonly excluded?: readonly string[];
-  /** budgets of other owners that select any of the pods */
-  readonly ofUsers: readonly string[];
-  /** another owner's budget has the name that redis-ha would use */
-  readonly taken: boolean;
-  readonly managed:
-    | {
-        readonly resourceVersion: string;
-        readonly spec: object;
-        /** whether the budget has no selector, and so selects no pod */
-        readonly retired: boolean;
-        /** how many pods the workloads want, as counted by Kubernetes; undefined: not counted yet */
-        readonly expected: number | undefined;
-      }
-    | undefined;
-}
 
 /** `retire`: change the budget so that it selects no pod, because redis-ha has no right to delete budgets. */
 export type BudgetPlan =

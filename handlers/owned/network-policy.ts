@@ -23,6 +23,7 @@ import { REASON } from "../../model/reasons.ts";
 import { hasArchiver } from "../../model/settings/archive-settings.ts";
 import { type GroupSettings, limitsClients } from "../../model/settings/settings.ts";
 import { TUNNEL_PORTS } from "../../model/workloads/mesh.ts";
+import type { NetworkPolicyFacts } from "../shared/object-facts.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import { same } from "./same.ts";
 
@@ -39,23 +40,6 @@ export const isOurs = ({ metadata }: NetworkPolicy): boolean => metadata?.labels
 const LAST_PORT = 65_535;
 
 type Port = { readonly protocol: "TCP" | "UDP"; readonly port: number; readonly endPort?: number };
-
-/** What is known about the NetworkPolicies of the group's namespace. */
-export interface NetworkPolicyFacts {
-  /** the policy that redis-ha made for the group; undefined if there is none, or if `unknown` is set */
-  readonly managed: NetworkPolicy | undefined;
-  /** set if the policies are not loaded yet, or if they exceed the namespace's memory or CPU budget in redis-ha */
-  readonly unknown?: true;
-  /** all policies that may select the group's pods; absent if `unknown` is set */
-  readonly near?: readonly NetworkPolicy[];
-  /** true if another policy has the name that redis-ha would use */
-  readonly taken: boolean;
-  /**
-   * whether another ingress policy selects a pod of the group. Kubernetes then denies all traffic to the pod that no
-   * policy allows. True while the policies are unknown
-   */
-  isolated(): boolean;
-}
 
 /**
  * Finds the group's own policy, and the other policies that affect the group.

@@ -5,9 +5,9 @@
 
 import { steadyNow } from "../../model/clock.ts";
 import { messageOf } from "../act/context.ts";
-import type { GroupNotifier } from "../group/notifier.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { BackgroundTask } from "../model/background-task.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import type { OwnedChange } from "./change.ts";
 import { writeChange } from "./write.ts";
 

@@ -5,7 +5,7 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId, ServiceFact } from "../../model/facts.ts";
 import { LABEL, MANAGED_BY } from "../../model/names.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import type { OwnedChange } from "./change.ts";
 
 const API = {

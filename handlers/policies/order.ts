@@ -47,6 +47,8 @@ import { furtherServices } from "./services/further-services.ts";
 import { handover } from "./switchover/handover.ts";
 import { unfinished } from "./switchover/unfinished.ts";
 import { copyUsers, restoreUsers } from "./users/copy-users.ts";
+import { passwordChange } from "./users/password-change.ts";
+import { separateUsers } from "./users/separate-users.ts";
 import { growth } from "./workloads/growth.ts";
 import { otherControllers } from "./workloads/other-controllers.ts";
 import { progressDeadline } from "./workloads/progress-deadline.ts";
@@ -255,6 +257,16 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   {
     policy: progressDeadline,
     does: "renews the progress deadline of a Deployment whose pod works on its data",
+    everyRound: true,
+  },
+  {
+    policy: passwordChange,
+    does: "makes all servers accept a new password, use it, and at last refuse the former one",
+    everyRound: true,
+  },
+  {
+    policy: separateUsers,
+    does: "gives all servers the ACL users of redis-ha, while a pod has separate users",
     everyRound: true,
   },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },

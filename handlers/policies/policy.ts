@@ -11,6 +11,8 @@ export interface Context {
   readonly memory: Memory;
   /** what the earlier policies of this round have reported */
   readonly notices?: readonly Notice[];
+  /** the state that one of them has returned; undefined: the group is `ok` so far */
+  readonly state?: Plan["state"] | undefined;
 }
 
 export interface Step {

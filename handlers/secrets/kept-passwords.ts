@@ -2,6 +2,7 @@
  * Stores a group's passwords encrypted in an annotation of the master Service, so that they survive a restart of
  * redis-ha. The key is in a Secret that is written once, so redis-ha needs no right to change Secrets (docs/design/passwords.md).
  */
+
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
@@ -10,9 +11,10 @@ import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
-import type { GroupOptions } from "../group/source.ts";
+import type { SecretPlace } from "../../model/users/passwords.ts";
 import { PASSWORDS_VERSION_LENGTH } from "../service/service-fact.ts";
-import { createSecret, NoPassword, PASSWORDS, readPassword, type SecretPlace } from "./password-secret.ts";
+import type { GroupOptions } from "../shared/source.ts";
+import { createSecret, NoPassword, PASSWORDS, readPassword } from "./password-secret.ts";
 
 const ALGORITHM = "aes-256-gcm";
 const LENGTH = { key: 32, nonce: 12, tag: 16 } as const;

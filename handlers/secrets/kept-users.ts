@@ -3,8 +3,8 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
 import type { UserRecord } from "../../model/users/user-record.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { readKey, readOrMakeKey } from "./kept-passwords.ts";
 import { MAX_TEXT, recordIn, storedText } from "./user-record-text.ts";
 

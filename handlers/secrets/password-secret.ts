@@ -1,4 +1,5 @@
 /** Reads the Secret with a group's password, and creates it if it is missing. Never changes an existing Secret. */
+
 import { randomBytes } from "node:crypto";
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
@@ -7,12 +8,8 @@ import type { Secret } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { passwordCopyName, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
+import type { SecretPlace } from "../../model/users/passwords.ts";
 import { createObject } from "../owned/write.ts";
-
-export interface SecretPlace {
-  readonly name: string;
-  readonly key: string;
-}
 
 /** Returns the name and key of the Secret with a group's password, or undefined for `auth: none`. */
 export function passwordSecretOf(group: GroupId, { auth }: GroupSettings): SecretPlace | undefined {

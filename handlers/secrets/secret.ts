@@ -1,6 +1,6 @@
 /**
  * Manages the Secret that holds the group's password. Reads the Secret regularly, creates it for a new group, and
- * restores it if it is deleted while the group runs. passwords.ts carries out a change of the password.
+ * restores it if it is deleted while the group runs. passwords.ts keeps the passwords of a change.
  */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
@@ -11,14 +11,15 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { SECRETS } from "../../model/timing.ts";
+import type { SecretPlace } from "../../model/users/passwords.ts";
 import { messageOf } from "../act/context.ts";
-import type { GroupNotifier } from "../group/notifier.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
 import { BackgroundTask, BackOff } from "../model/background-task.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
 import { UnknownPassword } from "./container-password.ts";
 import { decidingPod, PasswordCopy } from "./password-copy.ts";
-import { createSecret, NoPassword, newPassword, passwordSecretOf, readPassword, type SecretPlace } from "./password-secret.ts";
+import { createSecret, NoPassword, newPassword, passwordSecretOf, readPassword } from "./password-secret.ts";
 import type { GroupPasswords } from "./passwords.ts";
 
 /** A cache key for the password: it changes when the setting `auth` changes. */

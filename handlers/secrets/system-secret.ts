@@ -9,14 +9,15 @@ import { ENV, SECRET_KEY, systemSecretName } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { SECRETS } from "../../model/timing.ts";
+import type { SecretPlace } from "../../model/users/passwords.ts";
 import { USER } from "../../model/users/separate-users.ts";
 import { messageOf } from "../act/context.ts";
-import type { GroupNotifier } from "../group/notifier.ts";
-import type { GroupOptions } from "../group/source.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import type { UserCredential } from "../redis/redis-client.ts";
-import { createSecret, newPassword, readPassword, type SecretPlace } from "./password-secret.ts";
+import type { GroupNotifier } from "../shared/notifier.ts";
+import type { GroupOptions } from "../shared/source.ts";
+import { createSecret, newPassword, readPassword } from "./password-secret.ts";
 
 /** The maximum number of logins to keep. A tenant can replace the Secret any number of times. */
 const MAX_LOGINS = 16;

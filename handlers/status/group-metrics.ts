@@ -8,7 +8,7 @@ import { ownRedis, redisUp } from "../../model/members.ts";
 import type { Usage } from "../../model/status/causes.ts";
 import type { GroupState, GroupSummary } from "../../model/status/status.ts";
 import { refusalOf } from "../../model/status/writes.ts";
-import type { GroupView } from "../group/loop.ts";
+import type { GroupView } from "../shared/source.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";
 import { WORK_GAUGES, WORK_LABELS } from "./work-metrics.ts";

@@ -1,6 +1,5 @@
 /** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
 
-import { REASON } from "../reasons.ts";
 import type { WatchedWork } from "../servers/work.ts";
 
 /** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
@@ -113,27 +112,6 @@ export interface CausesMemory {
   /** since when too few sentinels have reached the confirmed master with this pod UID */
   readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
 }
-
-/** The Warnings about a stall, a kill, a limit or a refused write. `doctor` and the list of `status` repeat their messages. */
-export const NAMES_A_CAUSE: ReadonlySet<string> = new Set([
-  REASON.Stalled,
-  REASON.ServerKilled,
-  REASON.MemoryLow,
-  REASON.MaxmemoryReached,
-  REASON.MaxclientsReached,
-  REASON.BufferLimitReached,
-  REASON.MasterUnreachable,
-  REASON.StartRefused,
-  REASON.CannotSave,
-  REASON.WritesAtReplica,
-  REASON.ScriptsMissing,
-  REASON.CopyFailed,
-  REASON.CopyPostponed,
-  REASON.ObjectNotWritten,
-  REASON.ServiceTypeRefused,
-  REASON.NetworkPolicyRefused,
-  REASON.RightsMissing,
-]);
 
 const HELP = ". What helps: ";
 

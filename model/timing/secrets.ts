@@ -9,6 +9,8 @@ export const SECRETS = {
   deniedMs: 5000,
   /** The retry interval for the first read of a TLS Secret. redis-ha needs the Secret to connect to the servers. */
   unknownTlsMs: 2000,
+  /** The delay before the separate users of a server are set again: after a failure, and while the group is not `ok`. */
+  usersAgainMs: 5000,
 } as const;
 
 /** The certificates of a group with TLS. */

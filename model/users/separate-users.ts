@@ -46,3 +46,29 @@ export const RULES = {
 /** Derives the replica user's password with a one-way hash, so that it does not reveal the system user's password. */
 export const replicaPassword = (systemPassword: string): string =>
   createHash("sha256").update(`replica ${systemPassword}`).digest("hex");
+
+/** One Redis or sentinel, and the users that the handlers have last given to it. */
+export interface GivenUsers {
+  readonly pod: string;
+  readonly uid: string;
+  readonly part: "redis" | "sentinel";
+  /** the container was started with `redis-ha.io/users: separate`, so its configuration defines these ACL users */
+  readonly startedSeparate: boolean;
+  readonly isConnected: boolean;
+  /** `users` is undefined if the try failed. `isOlderThanLink`: the server may have restarted since, and lost its users */
+  readonly lastTry: { readonly users: Users | undefined; readonly at: number; readonly isOlderThanLink: boolean } | undefined;
+  /** a sentinel that a server may have refused, because that server did not have redis-ha's user yet */
+  readonly mustLogInAgain: boolean;
+}
+
+/** Gives servers and sentinels the users that the group needs, and then lets the sentinels log in again where that is needed. */
+export interface SetUsersAction {
+  readonly kind: "set-users";
+  readonly users: Users;
+  /** `lacksUsers`: until now the server may have refused the sentinels that log in as redis-ha's user */
+  readonly servers: readonly (GivenUsers & { readonly lacksUsers: boolean })[];
+  /** the UIDs of the pods whose sentinels log in as redis-ha's user */
+  readonly separate: readonly string[];
+  /** whether a Redis is to log in to its master as `USER.replica`; false during an adoption or a release */
+  readonly setsMasterUser: boolean;
+}

@@ -95,3 +95,10 @@ function isPartOf(wanted: unknown, live: unknown): boolean {
   if (typeof live !== "object" || live === null) return false;
   return Object.entries(wanted).every(([key, value]) => isPartOf(value, Reflect.get(live, key)));
 }
+
+/** All groups share these answers. Nothing is read while no group asks. */
+export interface ArgoCd {
+  readonly mayBeInstalled: (at: number) => Promise<boolean>;
+  /** Costly: to select some Events, the API server reads all from etcd. */
+  readonly stuckApplications: (wallTime: number) => readonly ArgoApplication[];
+}

@@ -1,8 +1,8 @@
 /** The summary of a group: which pod is the master, since when, why, whether data was lost, and what to do. Pure. */
 
-import { REASON } from "../../model/reasons.ts";
+import { NAMES_A_CAUSE, REASON } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
-import { NAMES_A_CAUSE, withHelp } from "../../model/status/causes.ts";
+import { withHelp } from "../../model/status/causes.ts";
 import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
 import type { Note, RestoreStatus } from "../../model/status/status.ts";
 import { unreachedText } from "../../model/status/unreached.ts";

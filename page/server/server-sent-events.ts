@@ -4,7 +4,7 @@
  * disconnects slow readers and limits the number of readers.
  */
 
-import type { GroupView } from "../../handlers/group/loop.ts";
+import type { GroupView } from "../../handlers/shared/source.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";

@@ -5,7 +5,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { hashOf } from "../../handlers/act/logins.ts";
+import { hashOf } from "../../handlers/observe/logins.ts";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";

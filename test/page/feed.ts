@@ -3,7 +3,7 @@
  * states. The first group loses its master every 20 s.
  */
 import fastify from "fastify";
-import type { GroupView } from "../../handlers/group/loop.ts";
+import type { GroupView } from "../../handlers/shared/source.ts";
 import { REASON } from "../../model/reasons.ts";
 import { MIB } from "../../model/status/pod-remarks.ts";
 import { createNews } from "../../page/server/news.ts";

@@ -4,8 +4,8 @@
  */
 
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import type { GroupView } from "../../handlers/group/loop.ts";
 import { decide } from "../../handlers/policies/decide.ts";
+import type { GroupView } from "../../handlers/shared/source.ts";
 import { nodeFact } from "../../handlers/watch/nodes.ts";
 import type { ArchiverStatus } from "../../model/archive/archiver.ts";
 import type { Restoration } from "../../model/archive/restore.ts";

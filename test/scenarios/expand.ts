@@ -7,6 +7,7 @@ import { separateLost } from "../../handlers/model/lost-pods.ts";
 import type { ClaimFact, GroupFacts, MemberFact, PauseState, PodFact } from "../../model/facts.ts";
 import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings/settings.ts";
 import { archiverOf } from "./archiver-facts.ts";
+import { givenUsersOf, passwordChangeOf } from "./login-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { outsiderOf, redisOf } from "./redis-facts.ts";
 import { sentinelOf } from "./sentinel-facts.ts";
@@ -43,6 +44,11 @@ export interface Situation {
   readonly epochHeard?: number;
   readonly loginsPending?: boolean;
   readonly hasPassword?: boolean;
+  /** the group's passwords, such as `new old in-use=old` */
+  readonly passwords?: string | null;
+  readonly passwordProblem?: string;
+  readonly logins?: Lines;
+  readonly given?: Lines;
   /** the user's Services */
   readonly services?: Lines;
   readonly servicesUnread?: boolean;
@@ -74,6 +80,8 @@ export function change(before: Situation, after: Situation): Situation {
     pods: merged(before.pods, after.pods),
     redis: merged(before.redis, after.redis),
     services: merged(before.services, after.services),
+    logins: merged(before.logins, after.logins),
+    given: merged(before.given, after.given),
     archivers: merged(before.archivers, after.archivers),
     sentinels: merged(before.sentinels, after.sentinels),
     ...(after.service === undefined || after.service === null ? {} : { service: { ...before.service, ...after.service } }),
@@ -128,6 +136,9 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     loginsPending: situation.loginsPending ?? false,
     hasPassword: situation.hasPassword ?? false,
+    passwordChange: passwordChangeOf(situation.passwords, situation.logins ?? {}),
+    passwordProblem: situation.passwordProblem,
+    givenUsers: givenUsersOf(situation.given ?? {}, pods),
     ...userServicesOf(situation.services ?? {}, situation),
     furtherOutsiders: situation.outsideUnread === true ? "unread" : undefined,
     leaving: pods.find(({ name }) => name === situation.leaving)?.uid,

@@ -59,6 +59,7 @@ export function podOf(
       role,
       ...(priority === undefined ? {} : { priority: Number(priority) }),
       ...(downAfter === undefined ? {} : { downAfterMs: downAfter }),
+      ...(words.has("separate-users") && { users: "separate" }),
       ...(masterName === undefined ? {} : { masterName }),
     },
     settingErrors: words.has("unreadable") ? ['redis-ha.io/quorum: "x" is not allowed'] : [],

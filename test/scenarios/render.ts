@@ -121,6 +121,14 @@ export function render(action: Action): string {
       return `take ${action.service.name}${action.service.podHostname ? ` with ${action.service.podHostname}` : ""}`;
     case "return-service":
       return `return ${action.service.name}`;
+    case "change-password": {
+      const { step } = action;
+      return `${step.kind} ${step.kind === "use" ? step.password : step.passwords.join(" ")} at ${step.login.pod}/${step.login.part}`;
+    }
+    case "settle-passwords":
+      return `settle on ${action.inUse}${action.over.length > 0 ? `, forget ${action.over.join(" ")}` : ""}`;
+    case "set-users":
+      return `set-users ${action.users}:${action.servers.map(({ pod, part, lacksUsers }) => ` ${pod}/${part}${lacksUsers ? " (lacks them)" : ""}`).join("")}`;
     case "cut":
       return `cut ${nameAt(action.previous.ip)}`;
   }

@@ -67,6 +67,18 @@ test("the table allows no import between watch/, policies/ and act/", () => {
   expect(folders.map((folder) => RULES.get(folder)?.filter(overlaps))).toEqual([[], [], []]);
 });
 
+test("handlers/ has floors: only the manager imports the loop, and the shared part imports nothing that uses it", () => {
+  const importersOf = (folder: string) =>
+    new Set(
+      IMPORTS.filter(({ file, imported }) => imported.startsWith(folder) && !file.startsWith(folder)).map(({ file }) => file),
+    );
+  expect([...importersOf("handlers/group/")]).toEqual(["handlers/manager.ts"]);
+  const above = new Set([...importersOf("handlers/shared/")].map(folderOf));
+  expect([...above]).toEqual(expect.arrayContaining(["handlers/secrets/", "handlers/owned/", "handlers/lookups/"]));
+  const ofShared = IMPORTS.filter(({ file }) => file.startsWith("handlers/shared/"));
+  expect(ofShared.filter(({ imported }) => above.has(folderOf(imported)))).toEqual([]);
+});
+
 test("handlers read the machine's clock only to compare it with times of objects and certificates", () => {
   const readers = FILES.filter(
     (file) => file.startsWith("handlers/") && /Date\.now\b/.test(readFileSync(join(ROOT, file), "utf8")),
@@ -76,7 +88,7 @@ test("handlers read the machine's clock only to compare it with times of objects
   expect(readers.sort()).toEqual([
     "handlers/act/keep-timeline.ts",
     "handlers/failed-creates.ts",
-    "handlers/group/loop.ts",
+    "handlers/group/observer.ts",
     "handlers/pool/keeper.ts",
     "handlers/secrets/certificates.ts",
     "handlers/watch/workload-refs.ts",

@@ -3,29 +3,13 @@
  * only on the current state of the servers, so the handlers can restart at any point. All passwords are given as
  * SHA-256 hashes, as `ACL GETUSER` shows them.
  */
-import type { Login } from "../../model/login.ts";
+import type { Login, PasswordChange, PasswordStep, ServerLogins } from "../../../model/users/passwords.ts";
 
-export interface PasswordFacts<L extends Login> {
-  /** the password in the group's Secret */
-  readonly wanted: string;
-  /** other passwords with which a container of the group may have been started, newest first */
-  readonly others: readonly string[];
-  /** the password with which servers and sentinels currently log in to each other */
-  readonly inUse: string;
+interface Situation<L extends Login> extends Pick<PasswordChange, "wanted" | "others" | "inUse">, ServerLogins {
   readonly logins: readonly L[];
-  /** true: `logins` has an entry for every Redis and Sentinel that may be running */
-  readonly complete: boolean;
   /** the group has a master, and no change of master is under way */
   readonly calm: boolean;
 }
-
-export type PasswordStep<L extends Login> =
-  /** make the user `default` accept these passwords too */
-  | { readonly kind: "accept"; readonly login: L; readonly passwords: readonly string[] }
-  /** make the server or sentinel log in to the others with this password */
-  | { readonly kind: "use"; readonly login: L; readonly password: string }
-  /** make the user `default` refuse these passwords */
-  | { readonly kind: "refuse"; readonly login: L; readonly passwords: readonly string[] };
 
 export interface PasswordPlan<L extends Login = Login> {
   readonly steps: readonly PasswordStep<L>[];
@@ -46,7 +30,7 @@ export interface PasswordPlan<L extends Login = Login> {
  * Then all servers log in with the wanted password. Last, they refuse each old password that no container has in its
  * environment any more.
  */
-export function planPassword<L extends Login>(facts: PasswordFacts<L>): PasswordPlan<L> {
+export function planPassword<L extends Login>(facts: Situation<L>): PasswordPlan<L> {
   const { wanted, others, logins, complete, calm } = facts;
   const acceptedByAll = (password: string): boolean => logins.every(({ accepts }) => accepts.includes(password));
   const asDefault = logins.filter(({ hasOwnUser }) => !hasOwnUser);

@@ -1,17 +1,13 @@
 /** Tests when redis-ha creates, corrects and disables a group's PodDisruptionBudget. A user's budget has priority. */
+
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { budgetFacts } from "../../../handlers/owned/budget-facts.ts";
-import {
-  type BudgetFacts,
-  type BudgetPlan,
-  budgetChanges,
-  budgetSpec,
-  planBudget,
-} from "../../../handlers/owned/disruption-budget.ts";
+import { type BudgetPlan, budgetChanges, budgetSpec, planBudget } from "../../../handlers/owned/disruption-budget.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { writeChange } from "../../../handlers/owned/write.ts";
+import type { GroupNotifier } from "../../../handlers/shared/notifier.ts";
+import type { BudgetFacts } from "../../../handlers/shared/object-facts.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../../kube/types.ts";

@@ -5,13 +5,13 @@ import { exposure as exposureCheck } from "../../../cli/doctor/exposure-check.ts
 import type { Facts } from "../../../cli/doctor/findings.ts";
 import { failedWriteNotices } from "../../../handlers/group/failed-write-notices.ts";
 import { FailedWrites } from "../../../handlers/group/failed-writes.ts";
-import { installationOf } from "../../../handlers/group/missing-rights.ts";
-import { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { exposureChanges, planExpose } from "../../../handlers/owned/exposure.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
 import { writeChange } from "../../../handlers/owned/write.ts";
 import { serviceFact } from "../../../handlers/service/service-fact.ts";
+import { installationOf } from "../../../handlers/shared/missing-rights.ts";
+import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";

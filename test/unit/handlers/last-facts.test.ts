@@ -3,10 +3,11 @@
  * budget no longer counts this data, so keeping it would bypass the budget.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Group, type GroupOptions } from "../../../handlers/group/loop.ts";
+import { Group } from "../../../handlers/group/loop.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
 import { Outsiders } from "../../../handlers/group/outsiders.ts";
 import { Link } from "../../../handlers/redis/link.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { silentLog } from "../../../report/log.ts";
 import { createMetrics } from "../../../report/metrics.ts";

@@ -4,8 +4,6 @@
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { blocking, type End } from "../../../cli/doctor/network.ts";
-import type { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
 import {
   handlersPeers,
   networkPolicyChanges,
@@ -13,6 +11,8 @@ import {
   networkPolicySpec,
 } from "../../../handlers/owned/network-policy.ts";
 import { Reconciler } from "../../../handlers/owned/reconcile.ts";
+import type { GroupNotifier } from "../../../handlers/shared/notifier.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NetworkPolicy, Pod } from "../../../kube/types.ts";
 import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";

@@ -1,10 +1,9 @@
 /** Tests which password a group uses when its Secret is created, changed or deleted. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
 import { GroupPasswords } from "../../../handlers/secrets/passwords.ts";
 import { GroupSecret } from "../../../handlers/secrets/secret.ts";
+import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
@@ -149,14 +148,13 @@ test.each([
   put(value);
   vi.advanceTimersByTime(31_000);
   await kept.ensure(RUNNING, settings, false);
-  const reasons = (): string[] => passwords.notices.map(({ reason }) => reason);
-  await vi.waitFor(() => expect(reasons()).toEqual([REASON.PasswordNotChanged]), { timeout: 10_000 });
+  await vi.waitFor(() => expect(passwords.problem).toContain("The former password stays in use"), { timeout: 10_000 });
   expect(kept.value).toBe("in-use");
   put("good");
   vi.advanceTimersByTime(31_000);
   await kept.ensure(RUNNING, settings, false);
   await vi.waitFor(() => expect(kept.value).toBe("good"), { timeout: 10_000 });
-  expect(reasons()).toEqual([]);
+  expect(passwords.problem).toBeUndefined();
 });
 
 const OWN = { ...settings, auth: { kind: "secret", name: "mine", key: "pw" } } as const;
@@ -234,11 +232,8 @@ test("if the former password cannot be stored, the password is not changed, and 
     response.writeHead(403).end(JSON.stringify({ kind: "Status", message: "exceeded quota: secrets" }));
     return true;
   };
-  const links = new GroupLinks({ masterName: "shop.cache", wake: () => undefined, onEvent: () => undefined });
-  await passwords.carryOut(members, links, undefined);
-  await vi.waitFor(() => expect(passwords.notices.map(({ message }) => message).join()).toContain("exceeded quota"), {
-    timeout: 10_000,
-  });
+  expect(passwords.store(false)).toBe(false);
+  await vi.waitFor(() => expect(passwords.problem).toContain("exceeded quota"), { timeout: 10_000 });
   expect(passwords.inUse).toBe("in-use");
 });
 

@@ -1,9 +1,10 @@
 /** Tests the commands that give a sentinel the group's master and password. */
 import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
-import { type LinkedLogin, use } from "../../../handlers/act/logins.ts";
+import { use } from "../../../handlers/act/passwords.ts";
 import { monitor } from "../../../handlers/act/sentinel-commands.ts";
 import { wantedSettings } from "../../../handlers/model/sentinel-settings.ts";
+import type { Link } from "../../../handlers/redis/link.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 
@@ -55,6 +56,6 @@ test.for([
 
 test("with another password a sentinel also logs in to the other sentinels again", async () => {
   const { link, writes } = recordingLink();
-  await use({ link, part: "sentinel" } as LinkedLogin, "new", "cache");
+  await use(link as Link, "sentinel", "new", "cache");
   expect(writes.flat()).toEqual(["SENTINEL CONFIG SET sentinel-pass new", "SENTINEL SET cache auth-pass new"]);
 });

@@ -3,11 +3,11 @@
  * changed.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { GroupNotifier } from "../../../handlers/group/notifier.ts";
-import type { GroupOptions } from "../../../handlers/group/source.ts";
 import { masterServiceNames } from "../../../handlers/owned/master-service.ts";
 import { GroupServices } from "../../../handlers/owned/services.ts";
 import { isOwn } from "../../../handlers/service/service-fact.ts";
+import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
+import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import type { Rival } from "../../../handlers/watch/rivals.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";

@@ -6,7 +6,7 @@ import { states } from "../../../cli/doctor/group-checks.ts";
 import { printedGroup } from "../../../cli/status/read.ts";
 import { renderGroup, renderList } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
-import type { GroupView } from "../../../handlers/group/source.ts";
+import type { GroupView } from "../../../handlers/shared/source.ts";
 import { registerGroupMetrics } from "../../../handlers/status/group-metrics.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { groupSummary } from "../../../handlers/status/group-summary.ts";

@@ -1,21 +1,44 @@
-/**
- * Reads and changes the passwords that a Redis or a Sentinel accepts and uses. The steps come from
- * policies/users/password.ts.
- */
+/** Reads the passwords that a Redis or a Sentinel accepts and uses. */
+
 import { createHash } from "node:crypto";
 import type { MemberFact } from "../../model/facts.ts";
 import { lastAnswer } from "../../model/members.ts";
-import type { Login } from "../model/login.ts";
-import type { GroupLinks } from "../observe/group-links.ts";
-import { flatFields } from "../observe/replies.ts";
+import { short } from "../../model/text/short.ts";
+import type { Login, ServerLogins } from "../../model/users/passwords.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
+import type { GroupLinks } from "./group-links.ts";
+import { flatFields } from "./replies.ts";
+
+const HASH_LENGTH = 64;
 
 /** A password in the form in which `ACL GETUSER` shows it. */
 export const hashOf = (password: string): string => createHash("sha256").update(password).digest("hex");
 
-export interface LinkedLogin extends Login {
-  readonly link: Link;
+/** By the link to a sentinel: the hash of the auth-pass that this process has set. Sentinel does not reveal it. */
+const authPasses = new WeakMap<Link, string>();
+
+export function noteAuthPass(link: Link, hash: string): void {
+  authPasses.set(link, hash);
+}
+
+/** Returns undefined if the group has no server. */
+export async function readAllLogins(
+  members: readonly MemberFact[],
+  links: GroupLinks,
+  groupHashes: readonly string[],
+): Promise<ServerLogins | undefined> {
+  const answers = (await Promise.all(members.map((member) => readLogins(member, links, groupHashes)))).flat();
+  const logins = answers.filter((login) => login !== undefined);
+  // A sentinel does not repeat a refused login by itself. So if a server refuses its password, forget that it has been set:
+  // the next plan then sets it again, which reconnects the sentinel.
+  const managed = logins.filter(({ userDecides }) => !userDecides);
+  for (const { uid, part, uses } of logins) {
+    const link = part === "sentinel" ? links.sentinelLink(uid) : undefined;
+    if (link !== undefined && uses !== undefined && managed.some(({ accepts }) => !accepts.includes(uses)))
+      authPasses.delete(link);
+  }
+  return answers.length === 0 ? undefined : { logins, complete: logins.length === answers.length };
 }
 
 /**
@@ -27,12 +50,12 @@ export async function readLogins(
   member: MemberFact,
   links: GroupLinks,
   groupHashes: readonly string[],
-): Promise<(LinkedLogin | undefined)[]> {
+): Promise<(Login | undefined)[]> {
   const { pod } = member;
   if (pod.ended) return [];
   const report = lastAnswer(member)?.report;
   const userDecides = (report?.defaultUser ?? "requirepass") !== "requirepass";
-  const where = { pod: pod.name, hasOwnUser: pod.settings.users !== undefined };
+  const where = { pod: pod.name, uid: pod.uid, hasOwnUser: pod.settings.users !== undefined };
   return await Promise.all([
     ...(pod.hasRedis ? [redisLogin(where, links.redisLink(pod.uid), groupHashes, userDecides)] : []),
     ...(pod.hasSentinel ? [sentinelLogin(where, links.sentinelLink(pod.uid), groupHashes)] : []),
@@ -40,11 +63,11 @@ export async function readLogins(
 }
 
 async function redisLogin(
-  where: Pick<Login, "pod" | "hasOwnUser">,
+  where: Pick<Login, "pod" | "uid" | "hasOwnUser">,
   link: Link | undefined,
   groupHashes: readonly string[],
   userDecides: boolean,
-): Promise<LinkedLogin | undefined> {
+): Promise<Login | undefined> {
   if (link === undefined) return undefined;
   const [user, config] = await withParameters(link, [["ACL", "GETUSER", "default"]], ["masterauth", "requirepass", "aclfile"]);
   const accepts = acceptedBy(user, groupHashes);
@@ -54,22 +77,18 @@ async function redisLogin(
   return {
     ...where,
     part: "redis",
-    link,
-    accepts: accepts.passwords,
+    accepts: ofGroup(accepts.passwords, groupHashes),
     startedWith: hashOf(started),
     uses: hashOf(uses),
     userDecides: userDecides || accepts.open || (fields.get("aclfile") ?? "") !== "",
   };
 }
 
-/**
- * Reads the passwords of a sentinel. `uses` is undefined, because a sentinel does not report its password for Redis.
- */
 async function sentinelLogin(
-  where: Pick<Login, "pod" | "hasOwnUser">,
+  where: Pick<Login, "pod" | "uid" | "hasOwnUser">,
   link: Link | undefined,
   groupHashes: readonly string[],
-): Promise<LinkedLogin | undefined> {
+): Promise<Login | undefined> {
   if (link === undefined) return undefined;
   const user = await link.call(["ACL", "GETUSER", "default"]).catch(() => undefined);
   const accepts = acceptedBy(user, groupHashes);
@@ -80,13 +99,16 @@ async function sentinelLogin(
   return {
     ...where,
     part: "sentinel",
-    link,
-    accepts: accepts.passwords,
-    startedWith,
-    uses: undefined,
+    accepts: ofGroup(accepts.passwords, groupHashes),
+    startedWith: startedWith && short(startedWith, HASH_LENGTH),
+    uses: authPasses.get(link),
     userDecides: accepts.open,
   };
 }
+
+/** A hostile server can list any number of passwords, and the facts outlast the round. */
+const ofGroup = (listed: readonly string[], groupHashes: readonly string[]): string[] =>
+  groupHashes.filter((hash) => listed.includes(hash));
 
 /** Parses the reply of ACL GETUSER, a flat list of names and values. Returns undefined for any other reply. */
 function acceptedBy(reply: unknown, groupHashes: readonly string[]): { passwords: readonly string[]; open: boolean } | undefined {
@@ -99,36 +121,4 @@ function acceptedBy(reply: unknown, groupHashes: readonly string[]): { passwords
   if (flags === undefined || passwords === undefined) return undefined;
   const open = flags.includes("nopass");
   return { passwords: open ? groupHashes : passwords, open };
-}
-
-/**
- * Makes the user `default` accept more passwords. They are sent as hashes, so no password goes over the network and any
- * character is possible.
- */
-export const accept = async ({ link }: LinkedLogin, hashes: readonly string[]): Promise<unknown> =>
-  await link.call(["ACL", "SETUSER", "default", ...hashes.map((hash) => `#${hash}`)]);
-
-/** Makes the user `default` refuse these passwords. Existing connections stay. */
-export const refuse = async ({ link }: LinkedLogin, hashes: readonly string[]): Promise<unknown> =>
-  await link.call(["ACL", "SETUSER", "default", ...hashes.map((hash) => `!${hash}`)]);
-
-/**
- * Sets the password with which a server logs in to other servers. A Redis keeps its connections. A sentinel reconnects.
- */
-export async function use(
-  { link, part }: Pick<LinkedLogin, "link" | "part">,
-  password: string,
-  masterName: string,
-): Promise<void> {
-  if (part === "redis") {
-    await link.call(["CONFIG", "SET", "masterauth", password]);
-    return;
-  }
-  // This command also makes the sentinel reconnect to all peers. The reconnect is needed, because a sentinel never
-  // retries a refused login on the same connection.
-  await link.call(["SENTINEL", "CONFIG", "SET", "sentinel-pass", password]);
-  // Ignore "No such master": a sentinel that watches no master yet gets the password later, with SENTINEL MONITOR.
-  await link.call(["SENTINEL", "SET", masterName, "auth-pass", password]).catch((error: unknown) => {
-    if (!(error instanceof Error && /No such master/i.test(error.message))) throw error;
-  });
 }

@@ -9,6 +9,7 @@ import type { FailedCreate } from "../../model/status/causes.ts";
 import type { FailedWrite } from "../../model/status/failed-writes.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
+import type { ArgoCd } from "../../model/workloads/argo-cd.ts";
 import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
@@ -18,15 +19,13 @@ import type { CpuBudget } from "../limits/cpu-budget.ts";
 import type { OutputBudget } from "../limits/output-budget.ts";
 import type { ReplyMemory } from "../limits/reply-memory.ts";
 import type { Schedule } from "../limits/schedule.ts";
-import type { ArgoCd } from "../lookups/argo-applications.ts";
-import type { BudgetFacts } from "../owned/disruption-budget.ts";
-import type { NetworkPolicyFacts } from "../owned/network-policy.ts";
 import type { Pools } from "../pool/pools.ts";
 import type { AddressState } from "../redis/address-owner.ts";
 import type { Endpoints } from "../service/endpoints-view.ts";
 import type { NamespaceTls } from "../tls/namespace-tls.ts";
 import type { Rival } from "../watch/rivals.ts";
 import type { OutsiderPods } from "../watch/workload-refs.ts";
+import type { BudgetFacts, NetworkPolicyFacts } from "./object-facts.ts";
 
 /** Gives a group's loop access to the data of the Kubernetes watches. */
 export interface GroupSource {
@@ -95,7 +94,7 @@ export interface GroupOptions {
   /** annotations that this installation does not allow */
   readonly forbidden?: ReadonlySet<string> | undefined;
   /** has the failures of the writes through `kube` */
-  readonly failedWrites?: { forget(isNeedless: (write: FailedWrite) => boolean): void };
+  readonly failedWrites?: { lasting(): FailedWrite[]; forget(isNeedless: (write: FailedWrite) => boolean): void };
   readonly pools?: Pools;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
