@@ -79,7 +79,7 @@ umask 077
 [ -d "$folder" ] || mkdir -p "$folder" || die "cannot make $folder"
 draft=$folder/.user.conf
 final=$folder/.redis.conf
-rm -f "$draft" "$final" "$folder/started" "$folder/watched" "$folder/working" "$folder/awaits-repair"
+rm -f "$draft" "$final" "$folder/started" "$folder/watched" "$folder/working" "$folder/awaits-repair" "$folder/awaits-master"
 # Not `:`, because a failed redirection of a special built-in ends the shell before the message.
 true >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
 # This marker file tells check_start in bin/redis that the server starts through server.sh.
@@ -137,7 +137,6 @@ keep_writes_after_copy
 if [ -e "$folder/unsettled" ]; then last_start_failed=yes; else last_start_failed=no; fi
 handle_damaged_files
 : >"$folder/unsettled"
-: >"$folder/awaits-master"
 choose_data
 choose_copy_handling
 note_origin
@@ -165,8 +164,11 @@ else
 fi
 log "$start_line"
 
-if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ] && placeholder_answers; then
-  die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would sync from it. Use another port for that server"
+if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ]; then
+  ! placeholder_answers ||
+    die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would sync from it. Use another port for that server"
+  # For the probe `ready`.
+  : >"$folder/awaits-master"
 fi
 
 # Turn the user's own `replicaof` into a comment, so that the file shows only the line that is in force.

@@ -29,6 +29,9 @@ test.concurrent.for(SUPPORTED)("%s: the probe counts unless a new server awaits 
   await pod.redis.ended;
   pod.startRedis(args);
   await untilSkipped();
+  await pod.call("replicaof", pod.ip, "1");
+  expect((await pod.call("ping"))[0]).toMatch(/^MASTERDOWN/);
+  expect(await pod.readinessProbe(...FAILS), "a new server that was given a master, and is not in sync").toBe(3);
   pod.kill();
   await pod.redis.ended;
   expect(await pod.readinessProbe(...FAILS), "without a server").toBe(3);
