@@ -134,3 +134,32 @@ a pod on a replaced PVC does not win by being deleted:
       sentinels: *idle
       service: *stopped
       plan: *asks
+
+a StatefulSet starts its next pod while the first one loads:
+  show: [mark-pod]
+  rounds:
+    - redis: { a: &loads replica none 1 keys=3 rdb=-60s loading }
+      pods: { a: volume=data-0 gate stateful }
+      claims: *claims
+      sentinels: { a: idle }
+      service: *stopped
+      plan: [mark a in sync]
+      because: [loading its data]
+    - { when: the master Service was deleted, service: { selects: null, record: null, joined: null }, plan: [mark a in sync] }
+    - { when: a rollout could end a plain pod, outsideUnread: true, plan: [] }
+
+a pod that loads stays unready if a rollout could end more than a load:
+  show: [mark-pod]
+  rounds:
+    - when: it belongs to a Deployment, which starts all pods at once
+      redis: { a: *loads }
+      pods: { a: volume=data-0 gate }
+      sentinels: { a: idle }
+      service: *stopped
+      plan: []
+    - { when: it has no volume, pods: { a: gate stateful }, plan: [] }
+    - when: another server has not restarted
+      redis: { b: replica x 900 replid=foreign down=60s }
+      pods: { a: volume=data-0 gate stateful, b: volume=data-1 gate stateful }
+      plan: []
+      because: [loading its data]

@@ -19,7 +19,7 @@ import {
   unlessReplaced,
 } from "./rank-for-recovery.ts";
 
-function lastMasterOf({ masterService }: GroupFacts): MasterRecord | undefined {
+export function lastMasterOf({ masterService }: GroupFacts): MasterRecord | undefined {
   const record = masterService?.record;
   return record === undefined || isClaim(record) ? undefined : record;
 }

@@ -55,6 +55,7 @@ import {
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
 import { hasStartedOver } from "./start-over.ts";
+import { awaitLoads } from "./unread-volumes.ts";
 
 /**
  * Whether an unreachable pod may have data files because its Redis has run before. Even an emptyDir survives a
@@ -192,7 +193,7 @@ function waitForRestart({ facts, memory, up, record }: TotalOutage): Step | unde
 function waitForLoad({ facts, up, record }: TotalOutage): Step | undefined {
   const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length === 0 || up.some((one) => winsByAppendOnlyFile(one, unlessReplaced(facts, record)))) return undefined;
-  return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
+  return awaitLoads(facts, loading);
 }
 
 function waitForAnswer({ facts }: TotalOutage): Step | undefined {
