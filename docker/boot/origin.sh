@@ -98,6 +98,16 @@ prefer_copied_files() {
   esac
 }
 
+# True if the server will load a copied append-only file whose times may be those of the copy, or of an earlier copy. Its
+# commands have no time, but its base was last written just after the time in its header, unless a copy has changed that.
+has_times_of_copy() (
+  [ "$newest ${aof_origin%:*}" = "aof copied" ] || return 1
+  base=$(line "$aof_parts" | head -n 1)
+  file_origin "$base"
+  if [ $((created - header_at)) -gt $SAME_MOMENT_MS ] && [ "$changed" -ge "$created" ]; then return 0; fi
+  [ $((changed - header_at)) -gt $((SAME_MOMENT_MS + $(bytes_of "$base") / SLOW_BYTES_PER_MS)) ]
+)
+
 # Sets `data_origin` to `WORD:PLACED_AT:WRITTEN_AT` of the data that the server will load. It is empty if there is none.
 note_origin() {
   data_origin=

@@ -141,6 +141,7 @@ choose_data
 choose_copy_handling
 note_origin
 report=$(boot_report)${data_origin:+ origin=$data_origin}
+if has_times_of_copy; then report="$report copy-times=yes"; fi
 explain_overrides
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")

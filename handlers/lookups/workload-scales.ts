@@ -8,6 +8,7 @@ import type { ScaleFacts, UnstartedVolume } from "../../model/workloads/other-co
 import { workloadInName } from "../../model/workloads/pod-names.ts";
 import { placeInStatefulSet } from "../../model/workloads/stateful-set.ts";
 import type { WorkloadFact, WorkloadName } from "../../model/workloads/workloads.ts";
+import { areAllEmpty } from "../policies/recovery/start-over.ts";
 import type { GroupOptions } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 import { readWorkload } from "./workloads.ts";
@@ -41,7 +42,9 @@ export function lookUpScale(options: Options): (facts: GroupFacts) => ScaleFacts
     const pods = facts.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended && !pod.orphan).length;
     const missing = masterWithoutPod(facts);
     const mayHaveIdleClaim = facts.claims !== undefined && (pods < facts.claims.length || facts.pool !== undefined);
-    const isNeeded = facts.leading && (missing !== undefined || mayHaveIdleClaim || pods < (facts.settings.replicas ?? 0));
+    const mayHaveDeletedClaims = facts.claims !== undefined && areAllEmpty(facts);
+    const lacksPods = pods < (facts.settings.replicas ?? 0);
+    const isNeeded = facts.leading && (missing !== undefined || mayHaveIdleClaim || mayHaveDeletedClaims || lacksPods);
     const maxAgeMs = missing === undefined ? LOOKUP_MS.scale : LOOKUP_MS.scaleInOutage;
     const answer = lookup.of(isNeeded ? { occasion: `${pods} ${missing?.uid}`, maxAgeMs, read: () => read(missing) } : undefined);
     if (answer === "unread") return { workloads, unstarted: missing && "unread" };

@@ -68,6 +68,7 @@ export function workloadFact({ kind, name }: WorkloadName, object: Workload): Wo
     replicas: spec?.replicas ?? 1,
     annotated: pending === undefined ? TABLE.replicas.parse(annotatedText ?? "") : undefined,
     scaledBy: managerOfReplicas(metadata),
+    ...(deletesClaims(object as StatefulSet) && { deletesClaims: true }),
     firstOrdinal: (object as StatefulSet).spec?.ordinals?.start ?? 0,
     revision: revisionOf(object),
     pods: status?.replicas ?? 0,
@@ -83,6 +84,8 @@ export function workloadFact({ kind, name }: WorkloadName, object: Workload): Wo
     annotations: { own: annotationsForAdvice(metadata), template: annotationsForAdvice(template) },
   };
 }
+
+const deletesClaims = ({ spec }: StatefulSet): boolean => spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete";
 
 function revisionOf(object: Workload): string | undefined {
   const revision =

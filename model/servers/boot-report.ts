@@ -27,6 +27,8 @@ export interface BootReport {
   readonly isAofUsed?: true;
   /** absent: the pod has no PVC or no data, or its boot script is older */
   readonly origin?: FileOrigin;
+  /** the times of its copied append-only file do not tell the age of the data. Older boot scripts omit this field */
+  readonly hasTimesOfCopy?: true;
   /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
   readonly configuration: string | undefined;
   /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
@@ -77,7 +79,7 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
  * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]
- * [origin=KIND:PLACED:WRITTEN]`, with times in ms. Missing fields get defaults.
+ * [origin=KIND:PLACED:WRITTEN] [copy-times=yes]`, with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -114,6 +116,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
     ...originOf(field.get("origin")),
+    ...(field.get("copy-times") === "yes" && { hasTimesOfCopy: true }),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
     ...(field.has("outside-volume") && { outsideVolume: (field.get("outside-volume") ?? "").slice(0, MAX_FOLDER_LENGTH) }),

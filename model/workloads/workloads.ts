@@ -17,6 +17,8 @@ export interface WorkloadScale extends WorkloadName {
   readonly annotated?: number | undefined;
   /** the field manager of `spec.replicas`. Absent after `kubectl scale`, whose entry the webhook removes (webhook/scale.ts) */
   readonly scaledBy?: string | undefined;
+  /** a StatefulSet deletes the PVCs of the pods that a scale-down removes */
+  readonly deletesClaims?: true;
 }
 
 export interface WorkloadCondition {

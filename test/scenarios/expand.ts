@@ -39,6 +39,7 @@ export interface Situation {
   /** when each claim was created, such as `-5s` or `-5s data-source` */
   readonly claims?: Readonly<Record<string, string>>;
   readonly pool?: GroupFacts["pool"];
+  readonly scale?: GroupFacts["scale"];
   readonly pauses?: Readonly<Record<string, PauseState>>;
   readonly hint?: string | null;
   readonly epochHeard?: number;
@@ -64,7 +65,12 @@ export interface Situation {
 
 function claimOf(name: string, line: string): ClaimFact {
   const [age = "", source] = line.split(" ");
-  return { name, createdAt: START + ms(age), ...(source === "data-source" && { hasDataSource: true }) };
+  return {
+    name,
+    createdAt: START + ms(age),
+    ...(source === "data-source" && { hasDataSource: true }),
+    ...(source === "unbound" && { isUnbound: true }),
+  };
 }
 
 function merged(before: Lines | undefined, after: Lines | undefined): Lines {
@@ -132,6 +138,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     outsiders: Object.entries(situation.outside ?? {}).map(([name, line]) => outsiderOf(name, line, group, pods)),
     claims: situation.claims && Object.entries(situation.claims).map(([name, age]) => claimOf(name, age)),
     pool: situation.pool,
+    scale: situation.scale,
     outsiderSelector: undefined,
     proxiesFreeInMs: situation.proxiesFreeInMs ?? 0,
     loginsPending: situation.loginsPending ?? false,

@@ -45,6 +45,30 @@ a stopped group waits a minute for a pod that starts:
     - { at: 59s, plan: [], because: [waits for a server on the PVC data-1] }
     - { at: 60s, plan: &alone ["promote a for recovery after none: votes 0 epoch 8 others none told a b"] }
 
+a stopped group waits as long for a pod without a node, and then says what it will overwrite:
+  rounds:
+    - redis: { a: *own, b: "-" }
+      pods: &pending { a: volume=data-0 created=3600s, b: volume=data-1 created=3600s no-node no-ip pending }
+      claims: *claims
+      sentinels: { a: idle }
+      service: *stopped
+      plan: []
+    - { at: 59s, plan: [], because: [waits for a server on the PVC data-1] }
+    - at: 60s
+      plan: &first ["promote a for recovery after none: votes 0 epoch 8 others none told a"]
+      says: [SourcePassedOver, Stalled]
+      because: [no server has started on the PVC data-1]
+
+a stopped group waits only briefly for a pod whose PVC has never had a volume:
+  rounds:
+    - redis: { a: *own, b: "-" }
+      pods: *pending
+      claims: { data-0: -900s, data-1: -900s unbound }
+      sentinels: { a: idle }
+      service: *stopped
+      plan: []
+    - { at: 16s, plan: *first, says: [] }
+
 a stopped group does not wait for a pod that crashes:
   rounds:
     - redis: { a: *own, b: refused }
@@ -163,3 +187,38 @@ a pod that loads stays unready if a rollout could end more than a load:
       pods: { a: volume=data-0 gate stateful, b: volume=data-1 gate stateful }
       plan: []
       because: [loading its data]
+
+the times of a copy do not choose between the volumes of a new release:
+  rounds:
+    - redis: &copies
+        a: replica none 1 keys=101 replid=a aof=-30s copied=-30s copy-times
+        b: replica none 1 keys=60 replid=b aof=-20s copied=-20s copy-times
+      pods: { a: volume=data-0, b: volume=data-1 }
+      claims: { data-0: -40s, data-1: -40s }
+      sentinels: *idle
+      service: {}
+      plan: *asks
+      because: [promote=a, promote=b]
+    - when: the numbers of keys are equal. A StatefulSet stops its first pod last
+      redis: { b: replica none 1 keys=101 replid=b aof=-20s copied=-20s copy-times }
+      plan: [claim a]
+    - when: the copy has kept the times
+      redis:
+        a: replica none 1 keys=101 replid=a aof=-305s copied=-30s
+        b: replica none 1 keys=60 replid=b aof=-300s copied=-20s
+      plan: [claim b]
+
+a master record chooses between copied volumes only if it names one of them:
+  rounds:
+    - redis: *copies
+      pods: *new
+      claims: *claims
+      sentinels: *idle
+      service: *stopped
+      plan: *recovers
+    - { when: the PVCs are new too, claims: { data-0: -40s, data-1: -40s }, plan: *recovers }
+    - when: they have other names
+      at: 1s
+      service: { record: x epoch 7 volume=former-0 since=-600s, joined: { former-0: -600s } }
+      plan: []
+    - { at: 125s, plan: *asks }

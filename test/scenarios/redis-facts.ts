@@ -113,6 +113,7 @@ export function redisOf(
           ...(words.has("outside-volume") && { outsideVolume: "/data" }),
           ...(words.has("aof-used") && { isAofUsed: true }),
           ...originOf(words),
+          ...(words.has("copy-times") && { hasTimesOfCopy: true }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
         },

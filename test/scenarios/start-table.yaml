@@ -168,6 +168,30 @@ a new workload whose former claims were all deleted:
     - { settings: { archive: *store }, archivers: { a: idle }, plan: [order a play archive] }
     - { archivers: { a: plays=ready }, plan: *play, says: [StartedAnew] }
 
+a StatefulSet that has deleted its claims at 0 pods:
+  about: the user has ordered that, so the group starts empty or from its archive
+  rounds:
+    - pods: { a: volume=data-0 owner=same }
+      redis: { a: replica none 0 replid=x }
+      sentinels: { a: idle }
+      service: { record: z epoch 7 volume=data-2 owner=same }
+      claims: { data-0: -5s }
+      scale: { workloads: [{ replicas: 3 }] }
+      when: it keeps its claims, so somebody else has deleted them
+      plan: []
+      says: *waits
+    - when: a claim is left
+      scale: { workloads: [{ replicas: 3, deletesClaims: true }] }
+      claims: { data-0: -5s, data-1: -50s }
+      plan: []
+      says: *waits
+    - claims: { data-0: -5s }
+      plan: ["promote a for recovery after none: votes 0 epoch 8 others none told a"]
+      says: [StartedAnew]
+      because: ["whenScaled: Delete"]
+    - { settings: { archive: *store }, archivers: { a: idle }, plan: [order a play archive] }
+    - { archivers: { a: plays=ready }, plan: *play, says: [StartedAnew] }
+
 a replaced PVC may have data, and so has another source:
   about: the user has restored a volume snapshot; replaced-claims.yaml has the other cases
   rounds:

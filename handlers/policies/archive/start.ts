@@ -12,7 +12,7 @@ import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { disputeOf } from "../recovery/put-back.ts";
 import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../recovery/replaced-claims.ts";
-import { awaitUnreadVolumes, keepAsking } from "../recovery/unread-volumes.ts";
+import { awaitUnreadVolumes, keepAsking, passedOverVolumes } from "../recovery/unread-volumes.ts";
 import { play, playedBy, replayRefusalOf } from "./player.ts";
 import { giveUpRestore, needsMaster } from "./request.ts";
 import { hasKeys, inArchive, isChecked, type Reading, readingOf, type StartCandidate } from "./start-sources.ts";
@@ -60,7 +60,7 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
       );
     const asking = askAboutVolumes(facts, candidate, archive);
     if (asking !== undefined) return asking;
-    const notices = passedOver(facts, candidate, archive, outcome);
+    const notices = [...passedOver(facts, candidate, archive, outcome), ...(isOfGroup ? passedOverVolumes(facts) : [])];
     if (outcome === "pods") return saying(notices, withPods);
     const { id, player, replay } = readings[outcome];
     if (player === undefined || !isChecked(replay)) return awaitCheck(facts, candidate, readings[outcome], waitedMs);

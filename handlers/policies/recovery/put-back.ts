@@ -12,7 +12,9 @@ import {
   continues,
   fileTime,
   hasOnlyFiles,
+  hasTimesOfCopy,
   isEmptied,
+  isLastMaster,
   isRepaired,
   NO_OFFSET,
   rankForRecovery,
@@ -70,8 +72,11 @@ export function hasFilesPutBack(facts: GroupFacts, server: RedisMember): boolean
 /** Whether all PVCs are newer than the master record, as after the restore of a namespace. That record then fits their data. */
 function areRestoredTogether(facts: GroupFacts): boolean {
   const { claims = [] } = facts;
-  const promotedAt = Date.parse(lastMasterOf(facts)?.since ?? "");
-  return claims.length > 0 && claims.every(({ createdAt }) => createdAt > promotedAt);
+  const record = lastMasterOf(facts);
+  const promotedAt = Date.parse(record?.since ?? "");
+  // Under other names, the record does not say which volume was the master's.
+  const canBeRanked = claims.some(({ name }) => name === record?.volume) || !redisUp(facts).some(hasTimesOfCopy);
+  return claims.length > 0 && canBeRanked && claims.every(({ createdAt }) => createdAt > promotedAt);
 }
 
 /** Returns the servers with keys that were put back. There are none while a server has replicated since its start. */
@@ -141,9 +146,11 @@ export function disputeOf(facts: GroupFacts, chosen: RedisMember, isArchiveAhead
   const own = ranked.filter((one) => !putBack.includes(one));
   const isOwnDisputed = own.some((one) => contradicts(one, chosen) || (isEmptied(one) && hasFilesPutBack(facts, one)));
   // People often put the same backup on each volume. A backup tool copies all volumes of a running group, one after the other.
+  // The newest of those is known from the master record, or from times that the copy has kept.
+  const isNewestKnown = (record !== undefined && isLastMaster(chosen, record)) || !putBack.some(hasTimesOfCopy);
   const isSameBackup = (one: RedisMember): boolean =>
     one.redis.keys === chosen.redis.keys ||
-    (own.length === 0 && Math.abs(writtenAt(one) - writtenAt(chosen)) < RECOVERY.sameOutageMs);
+    (own.length === 0 && isNewestKnown && Math.abs(writtenAt(one) - writtenAt(chosen)) < RECOVERY.sameOutageMs);
   const otherBackups = putBack.filter((one) => !isSameBackup(one) && contradicts(one, chosen));
   const rivals = [...otherBackups, ...(isOwnDisputed ? own.slice(0, 1) : [])];
   return rivals.length > 0 || isArchiveAhead ? { putBack: chosen, rivals } : undefined;

@@ -35,6 +35,11 @@ export const isRepaired = ({ redis }: RedisMember): boolean => redis.report?.rep
 /** Like `fileTime`, but repaired files count as older than the intact files of the same outage. */
 export const dataTime = (server: RedisMember): number => fileTime(server) - (isRepaired(server) ? RECOVERY.sameOutageMs : 0);
 
+/** Whether the times of the server's files may say only in which order somebody has copied the volumes. */
+export const hasTimesOfCopy = ({ redis }: RedisMember): boolean => redis.report?.hasTimesOfCopy === true;
+
+const knownDataTime = (server: RedisMember): number => (hasTimesOfCopy(server) ? 0 : dataTime(server));
+
 /** Whether server `a` has a higher offset than server `b` in the same replication history. */
 export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
   // Different IDs can still mean the same history: `b` has changed its ID, but has received no data since
@@ -129,7 +134,7 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
     // Prefer the last master, unless its files are from before its promotion.
     hasLastData(one) ? 1 : 0,
     // Prefer the newest data file. If A is ahead of B by offset, A's files count as at least as new as B's.
-    Math.max(dataTime(one), ...serversBehind(one).map(dataTime)),
+    Math.max(knownDataTime(one), ...serversBehind(one).map(knownDataTime)),
     // Prefer the server that is ahead of more servers by offset.
     serversBehind(one).length,
     one.redis.keys,

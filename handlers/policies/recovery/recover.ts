@@ -54,7 +54,7 @@ import {
 } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
-import { hasStartedOver } from "./start-over.ts";
+import { howStartedOver } from "./start-over.ts";
 import { awaitLoads } from "./unread-volumes.ts";
 
 /**
@@ -214,8 +214,9 @@ function haltIfManual({ facts, best, record }: RankedOutage): Step | undefined {
 }
 
 function startAnew(ranked: RankedOutage): Step | undefined {
-  if (!hasStartedOver(ranked.facts)) return undefined;
-  const message = `the workload is new, and the PVCs of the former one were deleted, also ${lastVolume(ranked.record)}. The group starts without their data`;
+  const how = howStartedOver(ranked.facts);
+  if (how === undefined) return undefined;
+  const message = `${how}, also ${lastVolume(ranked.record)}. The group starts without their data`;
   return saying([{ reason: REASON.StartedAnew, message }], promoteBest(ranked));
 }
 

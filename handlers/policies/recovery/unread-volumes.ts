@@ -1,6 +1,15 @@
 /** Lets a group that was stopped read all its volumes before a master overwrites them. Any of them may have data that was put back. */
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
-import { couldChooseForMs, lostForMs, nameOf, ownRedis, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
+import {
+  couldChooseForMs,
+  lostForMs,
+  nameOf,
+  ownRedis,
+  type RedisMember,
+  redisMembers,
+  redisUp,
+} from "../../../model/members.ts";
+import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP, RECOVERY } from "../../../model/timing.ts";
@@ -22,13 +31,18 @@ function volumesWithoutPod(facts: GroupFacts): string[] {
   return volumes.filter((volume) => !mounted.includes(volume) && !isInline(volume));
 }
 
+/** Whether the pod's PVC gets its volume only when the pod finds a node. Nobody can have put data there. */
+export const lacksVolume = ({ claims = [] }: GroupFacts, { pod }: MemberFact): boolean =>
+  pod.node === undefined &&
+  claims.some(({ name, isUnbound, hasDataSource }) => name === pod.volume && isUnbound && !hasDataSource);
+
 /** Whether a new pod is on its way to the first answer of its server. */
 function isStarting(facts: GroupFacts, member: MemberFact): boolean {
-  const { volume, createdAt, node, nodeLost, terminating, orphan, containerEnded, restarts } = member.pod;
+  const { volume, createdAt, nodeLost, terminating, orphan, containerEnded, restarts } = member.pod;
   if (volume === undefined || createdAt <= joinedAt(facts, volume) || ownRedis(member)?.report !== undefined) return false;
-  const isUnschedulable = node === undefined && facts.wallTime - createdAt > BOOTSTRAP.nextPodMs;
+  const isNewAndPending = lacksVolume(facts, member) && facts.wallTime - createdAt > BOOTSTRAP.nextPodMs;
   const hasFailed = containerEnded || restarts > 0 || nodeLost !== undefined;
-  return !isUnschedulable && !hasFailed && !terminating && !orphan;
+  return !isNewAndPending && !hasFailed && !terminating && !orphan;
 }
 
 function wantsMorePods({ scale, members }: GroupFacts, waitedMs: number): boolean {
@@ -54,7 +68,8 @@ function volumesToCome({ facts, memory }: Context): string[] {
  * rollout could then end data that is only in memory, or a plain pod.
  */
 export function awaitLoads(facts: GroupFacts, loading: readonly RedisMember[]): Step {
-  const mayHavePlainPod = facts.outsiders.length > 0 || (lastMasterOf(facts) === undefined && facts.furtherOutsiders === "unread");
+  const mayHavePlainPod =
+    facts.outsiders.length > 0 || (lastMasterOf(facts) === undefined && facts.furtherOutsiders === "unread");
   const isAllOnVolumes = haveAllRestarted(facts.members) && !mayHavePlainPod;
   const inOrder = isAllOnVolumes ? redisUp(facts).filter(({ member }) => member.pod.ofStatefulSet === true) : [];
   const message = `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`;
@@ -71,6 +86,17 @@ export function awaitUnreadVolumes(context: Context): Step | undefined {
   if (awaited.length === 0) return undefined;
   const message = `redis-ha waits for a server on the PVC ${listed(awaited)} before it chooses a master, in case data was restored there`;
   return waiting(REASON.WaitingForPods, message, up.flatMap(readyWhileWaiting));
+}
+
+/** Names the volumes for which a stopped group has waited in vain, while their data can still be saved. */
+export function passedOverVolumes(facts: GroupFacts): Notice[] {
+  if (facts.claims === undefined || !wasStopped(facts) || !haveAllRestarted(facts.members)) return [];
+  const unread = volumesOf(redisMembers(facts).filter((member) => isStarting(facts, member)));
+  if (unread.length === 0) return [];
+  const message =
+    `no server has started on the PVC ${listed(unread)} in time, so the group starts without it, and a full sync will overwrite it. ` +
+    "If you have restored data there, scale the workload to 0 at once, and start it when that pod can run";
+  return [{ reason: REASON.SourcePassedOver, message }];
 }
 
 /** Keeps a question open while a volume cannot be read. Otherwise the restart of a pod would answer it. */

@@ -105,7 +105,7 @@ async function boot(pod: Pod, files: Files): Promise<RedisUp> {
 /** What a person, or an init container, runs in the data folder. */
 function copies(files: Files, whose: string, backup: Pod) {
   const name = files === "AOF" ? "appendonlydir" : "dump.rdb";
-  return ["-R", "-Rp"].flatMap((flags) => {
+  const direct = ["-R", "-Rp"].flatMap((flags) => {
     const copy = `cp ${flags} ${backup.data}/${name} .`;
     const what = `${whose} backup, ${flags === "-Rp" ? "old" : "new"} times`;
     return [
@@ -113,6 +113,9 @@ function copies(files: Files, whose: string, backup: Pod) {
       { way: `fetched into an empty folder: ${what}`, command: `rm -r ./*; [ -n "$(ls -A)" ] || ${copy}` },
     ];
   });
+  // As through an object store, whose download keeps the time of the upload.
+  const twice = `mkdir ../store; cp -R ${backup.data}/${name} ../store; rm -r ./*; cp -Rp ../store/${name} .`;
+  return [...direct, { way: `copied twice: ${whose} backup, new times that were then kept`, command: twice }];
 }
 
 /** @param scripts the boot scripts of another commit */
