@@ -73,7 +73,10 @@ function marksOfChange(service: unknown, old: unknown): StringMap {
   const isOutdated = Object.entries(stringMap(parseAnnotation(recorded))).some(([key, value]) =>
     key in selector ? selector[key] !== value : key in selectorOf(old),
   );
-  if (!isOutdated || labels.length === 0 || labels.length > MAX_ORIGINAL_LABELS) return {};
+  // The way back to the first selector only adds labels too, if the abandoned one had other keys.
+  const firstKeys = Object.keys(stringMap(parseAnnotation(first ?? "{}")));
+  const isChangedBack = firstKeys.every((key) => key in selector) && firstKeys.some((key) => !(key in selectorOf(old)));
+  if (!(isOutdated || isChangedBack) || labels.length === 0 || labels.length > MAX_ORIGINAL_LABELS) return {};
   return { [MARK.originalSelector]: JSON.stringify(selector), [MARK.firstSelector]: first ?? recorded };
 }
 

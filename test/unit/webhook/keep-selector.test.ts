@@ -107,3 +107,14 @@ test.for([{ ...OURS, ...V1, added: "label" }, {}])("the selector %j leaves the r
   const old = service({ ...OURS, ...V1 }, takenWithV1);
   expect(update(service(selector, takenWithV1), old).object).toEqual(old);
 });
+
+test.for([
+  ["changed back", V1, V1],
+  ["changed back with a new value", { ...V1, version: "v2" }, { ...V1, version: "v2" }],
+  ["only given another label", { added: "label" }, { name: "valkey" }],
+  ["only given one of its first labels", { app: "cache" }, { name: "valkey" }],
+])("a selector that had got other keys is %s", ([, labels, recorded]) => {
+  const { object } = update(service({ ...OURS, name: "valkey" }, takenWithV1), service({ ...OURS, ...V1 }, takenWithV1));
+  const { object: later } = update({ ...object, spec: { selector: { ...OURS, ...labels } } }, object);
+  expect(JSON.parse(later.metadata.annotations[MARK.originalSelector])).toEqual(recorded);
+});
