@@ -26,6 +26,8 @@ export function configurationOutlook(server: ServerInPod, pod: PodFact, objects:
   const hasOtherPort = port > 0 && port !== pod.port && pod.settings.adoption !== undefined;
   const obstacles = [
     settingOf("cluster-enabled")?.toLowerCase() === "yes" && "has cluster-enabled yes, but redis-ha makes no Redis Cluster",
+    settingOf("preload-file") !== undefined &&
+      "has preload-file, which would replace a pod's data at each start. Remove it first",
     renamed.length > 0 &&
       `renames ${renamed.join(", ")}, which a group needs. Remove these lines first, and use ACL rules instead`,
     hasOtherPort && `has port ${port}. Add the annotation ${ANNOTATION.port}=${port}`,

@@ -165,6 +165,9 @@ refuse_settings() {
   setting cluster-enabled no
   [ "$(yes_or_no "$value")" = no ] ||
     die "refused: the configuration has 'cluster-enabled yes'; redis-ha makes groups of one master and its replicas, not Redis Cluster"
+  setting preload-file
+  [ -z "$value" ] ||
+    die "refused: the configuration has 'preload-file', with which each start would replace this pod's data by that file; remove it, and restore by copying the files into the data folder (docs/recovery.md)"
   setting requirepass
   [ -z "$value" ] || [ -n "${REDIS_HA_PASSWORD:-}" ] ||
     die "refused: the configuration has a requirepass, but redis-ha knows no password of this group; put the password into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY"

@@ -116,6 +116,7 @@ describe("what is refused or passed through", () => {
   test.each([
     [["--rename-command", "CONFIG", "x", "--rename-command", "FLUSHALL", ""], /renames commands .* need: config; remove/],
     [["--maxclients", "10"], /'maxclients 10'/],
+    [["--preload-file", "rdb:/backup/dump.rdb"], /'preload-file'.*remove it/],
   ])("%j is refused with a reason", async (words, reason) => {
     const pod = await sandbox.pod();
     const running = pod.startRedis(words);

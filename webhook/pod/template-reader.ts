@@ -4,7 +4,19 @@
  */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings/settings.ts";
-import { asObject, asString, at, covers, field, type JsonObject, named, objects, type StringMap, stringMap } from "../json.ts";
+import {
+  asNumber,
+  asObject,
+  asString,
+  at,
+  covers,
+  field,
+  type JsonObject,
+  named,
+  objects,
+  type StringMap,
+  stringMap,
+} from "../json.ts";
 import { optsIn } from "./opt-in.ts";
 import type { ServerInPod } from "./password-source.ts";
 import { mountsBesideData, type SharedVolume, sharedVolumesOf, startText } from "./plain-server.ts";
@@ -86,6 +98,12 @@ export const isSameTemplate = (one: PodTemplate, other: PodTemplate): boolean =>
 export function serverIn(template: PodTemplate, settings: GroupSettings = template.settings): ServerInPod | undefined {
   const found = chooseContainer(template.json, settings);
   return "error" in found ? undefined : { pod: template.json, container: found.object };
+}
+
+/** The port of the node that leads to the server's port, if there is one. */
+export function hostPortOf({ container }: ServerInPod, port: number): number | undefined {
+  const own = objects(field(container, "ports")).filter(({ object }) => field(object, "containerPort") === port);
+  return own.map(({ object }) => asNumber(field(object, "hostPort"))).find(Boolean);
 }
 
 /** Where the servers of a workload keep their data. */

@@ -10,11 +10,13 @@ import { isInline } from "../../model/volumes/pool.ts";
 import {
   ALL_PODS_IN_TURN,
   endsAllPods,
+  endsMostPods,
   isOneByOne,
   NEW_POD_FIRST,
   NEW_POD_FIRST_IN_POOL,
   OLD_POD_FIRST,
   OLD_POD_FIRST_IN_POOL,
+  ONE_AT_A_TIME,
   ONE_BY_ONE,
   type RequiredStrategy,
   ROLLING_UPDATE,
@@ -144,10 +146,16 @@ const STATEFUL_SET_ROWS: readonly StrategyRow[] = [
     reason: "`OnDelete` or a `partition` would leave pods of the old template, and `maxUnavailable` would end several",
   },
   {
+    name: "a StatefulSet that would end half of its pods at once, and more than one",
+    when: ({ workload, replicas }) => workload.kind === "StatefulSet" && endsMostPods(workload, replicas),
+    requires: ONE_AT_A_TIME,
+    reason: "its `maxUnavailable` or `Recreate` would leave no master, or no copy of the data",
+  },
+  {
     name: "any other StatefulSet",
     when: ({ workload }) => workload.kind === "StatefulSet",
     warnings: onlyMemberWarnings,
-    reason: "it replaces one pod at a time",
+    reason: "it replaces one pod at a time, or a minority",
   },
 ];
 

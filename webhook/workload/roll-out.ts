@@ -63,7 +63,7 @@ export function planRollOut(change: WorkloadChange, adoption: Pick<Adoption, "po
     replicas,
     target,
     growth,
-    strategy: replacement?.value,
+    strategy: typeof replacement?.value === "function" ? replacement.value(workload) : replacement?.value,
     corrections,
     warnings: [...(strategyRow.warnings?.(facts) ?? []), ...changedVolumeWarnings(facts)],
     errors: refusal === undefined ? [] : [refusal(facts)],

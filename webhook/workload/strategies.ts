@@ -9,16 +9,17 @@ export interface RequiredStrategy {
   /** whether the workload's own strategy already has this order, and so stays */
   readonly isMetBy: (workload: WorkloadFacts, replicas: number) => boolean;
   /** the value for `spec.strategy`, or for `spec.updateStrategy` in a StatefulSet */
-  readonly value: JsonObject;
+  readonly value: JsonObject | ((workload: WorkloadFacts) => JsonObject);
   readonly warning: string;
 }
 
+const inPods = (limit: number | string, replicas: number, round: (pods: number) => number): number =>
+  typeof limit === "number" ? limit : round((Number.parseInt(limit, 10) * replicas) / 100);
+
 /** Whether a Deployment's strategy may end all pods before a new one is Ready. */
 export function endsAllPods({ type, maxSurge, maxUnavailable }: DeploymentStrategy, replicas: number): boolean {
-  const inPods = (limit: number | string, round: (pods: number) => number): number =>
-    typeof limit === "number" ? limit : round((Number.parseInt(limit, 10) * replicas) / 100);
   // Kubernetes rounds like this, and ends one pod if both limits are 0 (deployment/util, ResolveFenceposts).
-  const unavailable = Math.max(inPods(maxUnavailable, Math.floor), inPods(maxSurge, Math.ceil) === 0 ? 1 : 0);
+  const unavailable = Math.max(inPods(maxUnavailable, replicas, Math.floor), inPods(maxSurge, replicas, Math.ceil) === 0 ? 1 : 0);
   return type === "Recreate" || (replicas > 0 && unavailable >= replicas);
 }
 
@@ -73,4 +74,19 @@ export const ALL_PODS_IN_TURN: RequiredStrategy = {
   isMetBy: ({ updateStrategy }) => updateStrategy === "one-at-a-time",
   value: { type: "RollingUpdate", rollingUpdate: { partition: 0 } },
   warning: "spec.updateStrategy: redis-ha sets RollingUpdate with partition 0, so that all pods are replaced, one at a time",
+};
+
+/** Whether a StatefulSet's strategy may end several pods at once, and leave no majority. */
+export function endsMostPods({ endsAtOnce }: WorkloadFacts, replicas: number): boolean {
+  const pods = Math.min(inPods(endsAtOnce, replicas, Math.ceil), replicas);
+  return pods > 1 && pods * 2 >= replicas;
+}
+
+/** For a StatefulSet. Its partition stays, because the user may be trying a release on some pods. */
+export const ONE_AT_A_TIME: RequiredStrategy = {
+  name: "one at a time",
+  isMetBy: (workload, replicas) => !endsMostPods(workload, replicas),
+  value: ({ partition }) => ({ type: "RollingUpdate", rollingUpdate: { partition } }),
+  warning:
+    "spec.updateStrategy: redis-ha sets RollingUpdate without maxUnavailable, so that most pods keep running and keep the data",
 };

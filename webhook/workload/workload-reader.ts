@@ -41,6 +41,12 @@ export interface WorkloadFacts {
   readonly strategy: DeploymentStrategy;
   /** a StatefulSet's `spec.updateStrategy`. "custom": a partition, or more than one pod at a time */
   readonly updateStrategy: "one-at-a-time" | "on-delete" | "custom";
+  /** how many pods that strategy may end at once: a number, or a percentage */
+  readonly endsAtOnce: number | string;
+  /** that strategy keeps the pods with a lower ordinal */
+  readonly partition: number;
+  /** it is a StatefulSet that deletes the PVCs of the pods that a scale-down removes */
+  readonly deletesClaims: boolean;
   /** it is a StatefulSet that starts a pod only when the previous one is Ready */
   readonly startsPodsInOrder: boolean;
   readonly serviceName: string | undefined;
@@ -108,6 +114,9 @@ export function readWorkload(value: unknown): WorkloadFacts {
     template,
     strategy: readStrategy(at(value, "spec", "strategy")),
     updateStrategy: readUpdateStrategy(at(value, "spec", "updateStrategy")),
+    endsAtOnce: readEndsAtOnce(at(value, "spec", "updateStrategy")),
+    partition: count("spec", "updateStrategy", "rollingUpdate", "partition"),
+    deletesClaims: at(value, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled") === "Delete",
     startsPodsInOrder: kind === "StatefulSet" && at(value, "spec", "podManagementPolicy") !== "Parallel",
     serviceName: asString(at(value, "spec", "serviceName")),
     firstOrdinal: count("spec", "ordinals", "start"),
@@ -145,8 +154,13 @@ export function readStrategy(strategy: unknown): DeploymentStrategy {
 function readUpdateStrategy(strategy: unknown): WorkloadFacts["updateStrategy"] {
   if (at(strategy, "type") === "OnDelete") return "on-delete";
   const partition = at(strategy, "rollingUpdate", "partition") ?? 0;
-  const maxUnavailable = at(strategy, "rollingUpdate", "maxUnavailable") ?? 1;
-  return partition === 0 && maxUnavailable === 1 ? "one-at-a-time" : "custom";
+  return partition === 0 && readEndsAtOnce(strategy) === 1 ? "one-at-a-time" : "custom";
+}
+
+function readEndsAtOnce(strategy: unknown): number | string {
+  if (at(strategy, "type") === "Recreate") return "100%";
+  const maxUnavailable = at(strategy, "rollingUpdate", "maxUnavailable");
+  return asNumber(maxUnavailable) ?? asString(maxUnavailable) ?? 1;
 }
 
 /** `cluster` and `role` may also be labels. */

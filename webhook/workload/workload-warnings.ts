@@ -6,7 +6,7 @@ import type { Role } from "../../model/settings/annotation-table.ts";
 import { isInline, siblingsOf } from "../../model/volumes/pool.ts";
 import { lacksModel, siblingSize } from "../../model/volumes/sibling-spec.ts";
 import { codeThatNeedsMaster } from "../pod/start-code.ts";
-import { serverIn, unusedClaimTemplateOf } from "../pod/template-reader.ts";
+import { hostPortOf, serverIn, unusedClaimTemplateOf } from "../pod/template-reader.ts";
 import { claimWayOf } from "./claim-per-pod.ts";
 import { guardWarnings } from "./guard-warnings.ts";
 import { memoryWarnings } from "./memory-warnings.ts";
@@ -73,14 +73,14 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
 
 /** Says what fewer pods cost, and how to keep the pods. */
 export function shrinkWarnings(
-  { settings, wasInGroup, oldReplicas, oldStorage }: WorkloadChange,
+  { workload, settings, wasInGroup, oldReplicas, oldStorage }: WorkloadChange,
   replicas: number,
   cause: "manifest" | "scaling",
 ): string[] {
   if (!wasInGroup || replicas >= Math.min(oldReplicas, ENOUGH_PODS[settings.role])) return [];
   const fall = `spec.replicas: from ${oldReplicas} to ${replicas}`;
   if (replicas === 0 && settings.role === "auto") {
-    const losesData = oldStorage.isInMemory && settings.archive === undefined;
+    const losesData = (oldStorage.isInMemory || workload.deletesClaims) && settings.archive === undefined;
     return [`${fall}: the group stops${losesData ? ", and its data is lost" : ""}`];
   }
   const annotation = `${ANNOTATION.replicas}=${Math.max(3, oldReplicas)}`;
@@ -118,8 +118,12 @@ export function standingWarnings(change: WorkloadChange, replicas: number): stri
 function serverWarnings({ workload, template, settings }: WorkloadChange): string[] {
   const server = settings.role === "sentinel" ? undefined : serverIn(template);
   if (server === undefined) return [];
-  const instead = ADVICE.writeThroughService(settings.masterService ?? masterServiceName(settings.cluster)).text;
+  const service = settings.masterService ?? masterServiceName(settings.cluster);
+  const instead = ADVICE.writeThroughService(service).text;
   const warnings = codeThatNeedsMaster(server).map((place) => `${place}, which starts as a replica and refuses that: ${instead}`);
+  const hostPort = hostPortOf(server, settings.port);
+  if (hostPort !== undefined)
+    warnings.push(`hostPort ${hostPort} does not follow the master: clients that write there must use Service ${service}`);
   const unused = workload.hasClaimTemplates ? unusedClaimTemplateOf(template) : undefined;
   if (unused !== undefined)
     warnings.push(
