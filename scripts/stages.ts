@@ -57,6 +57,7 @@ const CI_ON_CLUSTER = [
   "rights",
   "slow-copies",
   "slow-stop",
+  "twins",
 ];
 
 /** The smaller sizes need only this server image. Each other image would take most of a minute to make. */
