@@ -49,6 +49,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly port: number;
   /** names of the container ports whose number is `port`; a Service may refer to the port by name */
   readonly portNames?: readonly string[];
+  /** the port of its node that leads to `port` */
+  readonly hostPort?: number;
   /** the further named ports of the Redis container, if it has any */
   readonly otherPorts?: readonly { readonly name: string; readonly port: number }[];
   readonly node: string | undefined;

@@ -116,6 +116,9 @@ export function renderDiagnosis(diagnosis: Diagnosis, { unread, groups }: Facts,
   return renderFindings(shown, unread, groups.length, colors, { notChecked }).toSpliced(-1, 0, rest);
 }
 
+const whyUnknown = (item: string): string =>
+  ITEMS.find(({ name }) => name === item)?.whyUnknown ?? "a server or the cluster gave no answer";
+
 export function renderFindings(
   findings: readonly Finding[],
   unread: readonly string[],
@@ -125,8 +128,8 @@ export function renderFindings(
 ): string[] {
   const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
   const checked = `${plural(groups, "group")} and the installation were checked`;
-  const unanswered = `${notChecked.join(", ")}, because a server or the cluster gave no answer`;
-  const unknown = notChecked.length === 0 ? unread : [...unread, unanswered];
+  const byCause = [...Map.groupBy(notChecked, whyUnknown)];
+  const unknown = [...unread, ...byCause.map(([cause, names]) => `${names.join(", ")}, because ${cause}`)];
   const hidden =
     hiddenHints === 0
       ? ""

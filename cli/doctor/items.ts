@@ -36,6 +36,8 @@ export interface Item {
   readonly checks: readonly Check[];
   /** whether the facts suffice to say that the item has passed; absent: they always do */
   readonly isKnown?: (facts: Facts) => boolean;
+  /** why they may not suffice; absent: a server or the cluster gave no answer */
+  readonly whyUnknown?: string;
   /** whether there is anything to check; absent: there always is */
   readonly applies?: (facts: Facts) => boolean;
   /** a group or an installation works without it */
@@ -92,6 +94,7 @@ const OF_INSTALLATION: readonly Omit<Item, "about">[] = [
     passed: "kube-proxy or its replacement routes Services in a tested mode",
     checks: [proxies],
     isKnown: ({ proxy }) => proxy !== undefined,
+    whyUnknown: "kube-system has no readable ConfigMap of kube-proxy or Cilium",
   },
   {
     name: "node-agent",

@@ -56,6 +56,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
       .flatMap(({ ports = [] }) => ports)
       .flatMap(({ containerPort, name }) => (containerPort === settings.port && name !== undefined ? [name] : [])),
     ...otherPortsOf(redis, settings.port),
+    ...hostPortOf(redis, settings.port),
     node,
     instance,
     role: settings.role,
@@ -115,6 +116,11 @@ function otherPortsOf(redis: Container | undefined, main: number): Pick<PodFact,
     name && port !== main ? [{ name, port }] : [],
   );
   return otherPorts.length === 0 ? {} : { otherPorts };
+}
+
+function hostPortOf(redis: Container | undefined, main: number): Pick<PodFact, "hostPort"> {
+  const hostPort = redis?.ports?.find((one) => one.containerPort === main && one.hostPort)?.hostPort;
+  return hostPort === undefined ? {} : { hostPort };
 }
 
 function slotFacts({ metadata }: Pod): Pick<PodFact, "slot" | "writtenOff" | "ofStatefulSet"> {

@@ -16,7 +16,7 @@ const CONTAINER = {
   env: true,
   resources: { ...RESOURCES, requests: { memory: true } },
   resizePolicy: { resourceName: true, restartPolicy: true },
-  ports: { name: true, containerPort: true },
+  ports: { name: true, containerPort: true, hostPort: true },
   volumeMounts: { name: true },
 } as const;
 const STATE = {

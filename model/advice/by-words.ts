@@ -5,6 +5,9 @@ import type { Advice } from "./advice.ts";
 import { ADVICE } from "./catalogue.ts";
 import type { AdvisedWorkload } from "./kubectl.ts";
 
+/** The scheduler's words for nodes that cannot attach a pod's volume. Kubernetes 1.33 has changed them. */
+export const VOLUME_ELSEWHERE = /volume node affinity conflict|didn't match PersistentVolume's node affinity/;
+
 /** The first row whose pattern occurs in the words applies, so exact causes come before general ones. */
 const HELP: readonly (readonly [RegExp, Advice])[] = [
   [/low on resource: memory/, ADVICE.requestMoreMemory()],
@@ -13,7 +16,8 @@ const HELP: readonly (readonly [RegExp, Advice])[] = [
   [/no space left/i, ADVICE.makeRoomOnVolume()],
   [/exceeded quota|failed quota/, ADVICE.raiseQuota()],
   [/Multi-Attach|ReadWriteOncePod/, ADVICE.giveEachPodAClaim()],
-  [/persistentvolume|volume node affinity|VolumeBinding/i, ADVICE.provideClaim()],
+  [VOLUME_ELSEWHERE, ADVICE.provideNodeOfVolume()],
+  [/persistentvolume|VolumeBinding/i, ADVICE.provideClaim()],
   [/Insufficient|OutOf(cpu|memory|pods)|Too many pods/, ADVICE.makeRoomOnNodes()],
   [/SchedulingGated/, ADVICE.removeSchedulingGates()],
   [/Unschedulable/, ADVICE.provideFittingNode()],

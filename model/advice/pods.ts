@@ -24,8 +24,9 @@ export const ON_PODS = {
   makeRoomOnVolume: change(() => "enlarge the volume, or free space on it"),
   raiseQuota: change(() => "raise the ResourceQuota, or lower the pod's resources. A rollout needs room for one more pod"),
   giveEachPodAClaim: change(() => "give each pod its own PVC: use a StatefulSet with volumeClaimTemplates"),
-  provideClaim: change(
-    () => "create the PVC, give it a storage class that exists, or bring back the node of its volume (kubectl describe pvc)",
+  provideClaim: change(() => "create the PVC, or give it a storage class that exists (kubectl describe pvc)"),
+  provideNodeOfVolume: change(
+    () => "its volume is tied to a node or zone: bring back that node, uncordon it, or make room there",
   ),
   makeRoomOnNodes: change(() => "add a node, or lower the pod's requests. A rollout needs room for one more pod"),
   removeSchedulingGates: change(() => "remove the pod's schedulingGates"),

@@ -46,6 +46,11 @@ export const ON_RECOVERY = {
   requestOnMasterService: change((namespace: string, service: string, request: string) =>
     inNamespace(namespace, shell`annotate service ${service} ${request}`),
   ),
+  replaceVolume: risky(({ namespace, cluster }: GroupId, claim: string, pod: string) => {
+    const status = command(shell`redis-ha status ${namespace}/${cluster}`);
+    const remove = inNamespace(namespace, shell`delete ${`pvc/${claim}`} ${`pod/${pod}`}`);
+    return say`Check that the master has the data: ${status}. Then give up this pod's volume, so that it does a full sync: ${remove}`;
+  }),
   deleteLostClaim: risky(
     (namespace: string, claim: string) =>
       say`If its volume was lost with the node, first run: ${inNamespace(namespace, shell`delete pvc ${claim} --wait=false`)}`,

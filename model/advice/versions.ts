@@ -15,6 +15,10 @@ export const ON_VERSIONS = {
     const setImage = onWorkload(workload, "set image", shell`${container}=${image}`);
     return say`give all pods the master's image, also in your manifest: ${setImage}`;
   }),
+  undoOlderImage: change(
+    (workload: AdvisedWorkload) =>
+      say`set the newer image again, also in your manifest. If the last change has replaced it, run: ${onWorkload(workload, "rollout undo")}`,
+  ),
   pinServerImage: change((workload: AdvisedWorkload, container: string, repository: string) =>
     onWorkload(workload, "set image", shell`${container}=${repository}:VERSION`),
   ),

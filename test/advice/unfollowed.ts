@@ -19,6 +19,7 @@ export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   useMorePlaces: BY_PROVIDER,
   provideNode: BY_PROVIDER,
   bringNodeBack: BY_PROVIDER,
+  provideNodeOfVolume: BY_PROVIDER,
   setClientTimeouts: OF_USER,
   connectAnew: OF_USER,
   useClusterIp: OF_USER,

@@ -2,7 +2,7 @@
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { CLAIM_SPEC } from "../adoption-table.ts";
-import { type Cache, type Manifest, onVolume, REDIS_7 } from "../advice/cache.ts";
+import { type Cache, type Manifest, ON_CLAIMS, onVolume, REDIS_7 } from "../advice/cache.ts";
 import { follow, followByHand } from "../advice/follow.ts";
 import { untilAdvised, untilPrinted } from "../advice/printed.ts";
 import { sideBySide } from "../advice/rows.ts";
@@ -24,7 +24,7 @@ const mounting = (source: object): Manifest => ({
 });
 const WRONG_IMAGE = { server: { image: `${REDIS_7}.99`, imagePullPolicy: "Never" } };
 
-sideBySide("a stalled roll-out", 13, {
+sideBySide("a stalled roll-out", 14, {
   image: followAfter(ADVICE.correctImage(), WRONG_IMAGE),
   requests: followAfter(ADVICE.makeRoomOnNodes(), { server: { resources: { requests: { cpu: "900" } } } }),
   nodeSelector: followAfter(ADVICE.provideFittingNode(), { pod: { nodeSelector: { disk: "absent" } } }),
@@ -93,6 +93,23 @@ sideBySide("a stalled roll-out", 13, {
     await follow(ADVICE.replaceWaitingPod(cache.namespace, "cache-1"), cache.events);
     await cache.untilRolledOut(2);
     await cache.expectMended(ADVICE.correctImage());
+  },
+
+  async "a volume on a node that takes no more pods"(space) {
+    const cache = space.other("statefulset");
+    const pods = await cache.start(ON_CLAIMS, 2);
+    // A stand-in for a retired node, which the other rows still use.
+    const retired = { key: "metadata.name", operator: "NotIn", values: [pods[1]?.spec?.nodeName] };
+    const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields: [retired] }] } };
+    const updateStrategy = { rollingUpdate: { partition: 1 } };
+    await cache.apply({
+      ...ON_CLAIMS,
+      spec: { ...ON_CLAIMS.spec, replicas: 2, updateStrategy },
+      pod: { affinity: { nodeAffinity } },
+    });
+    await follow(ADVICE.replaceVolume(cache.group, "data-cache-1", "cache-1"), cache.events);
+    await cache.untilRolledOut(2);
+    await cache.expectMended(ADVICE.replaceVolume(cache.group, "data-cache-1", "cache-1"));
   },
 
   async "a LimitRange that refuses all pods of a StatefulSet"(space) {

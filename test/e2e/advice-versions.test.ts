@@ -1,11 +1,11 @@
-/** Follows the advice of the Event CopyFailed (test/advice/README.md). */
+/** Follows the advice for an image that cannot read the data (test/advice/README.md). */
 import { expect } from "vitest";
 import type { Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, REQUEST } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
-import { IN_GROUP, REDIS_7 } from "../advice/cache.ts";
+import { IN_GROUP, ON_CLAIMS, REDIS_7 } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
 import { STEP_MS } from "../advice/printed.ts";
 import { LONG, withCache } from "../advice/rows.ts";
@@ -54,6 +54,18 @@ test.concurrent("a roll-out to an older version is ended", LONG, async ({ k8s })
     await cache.kubectl("set", "image", "deployment/cache", `redis=${REDIS_7}`);
     await follow(ADVICE.useImageOfMaster(cache.workload, "redis", REDIS_8), await copyFailed(k8s, namespace));
     expect((await cache.untilRolledOut(1)).map(imageOf)).toEqual([REDIS_8]);
+    await cache.expectKeys();
+  });
+});
+
+test.concurrent("an image that is too old for its volume is taken back", LONG, async ({ k8s }) => {
+  await withCache(k8s, async (space) => {
+    const cache = space.other("statefulset");
+    await cache.start({ ...ON_CLAIMS, server: { ...ON_CLAIMS.server, image: REDIS_8 } }, 3);
+    await cache.change("set image", `redis=${REDIS_7}`);
+    await follow(ADVICE.undoOlderImage(cache.workload), cache.events);
+    await follow(ADVICE.replaceWaitingPod(cache.namespace, "cache-2"), cache.events);
+    expect((await cache.untilRolledOut(3)).map(imageOf)).toEqual([REDIS_8, REDIS_8, REDIS_8]);
     await cache.expectKeys();
   });
 });

@@ -101,6 +101,18 @@ writes at a replica that go on are reported:
     - { at: 50s, plan: [disconnect-writers b], says: [WritesAtReplica] }
     - { at: 90s, plan: [], says: [] }
 
+writes at a replica may come through a host port:
+  rounds:
+    - *calm
+    - { at: 10s, pods: { b: host-port }, redis: { b: replica a 9 readonly=10 }, plan: [disconnect-writers b] }
+    - { at: 20s, redis: { b: replica a 9 readonly=11 }, plan: [disconnect-writers b] }
+    - { at: 30s, redis: { b: replica a 9 readonly=12 }, plan: [disconnect-writers b], because: [the hostPort 21340] }
+    - at: 40s
+      services: { all: "" }
+      redis: { b: replica a 9 readonly=13 }
+      plan: [disconnect-writers b]
+      because: [the hostPort 21340]
+
 an application does not load its scripts again:
   about: it is reported a minute after the change of master, and until it has stopped
   rounds:

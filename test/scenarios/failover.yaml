@@ -78,6 +78,20 @@ the master's process restarted and waits:
       plan: ["promote b c for failover after a: votes 2 epoch 8 others a c told a b c"]
       because: [its process restarted]
 
+a client has sent REPLICAOF to the master:
+  about: that is no restart, and its author wants to import data
+  rounds:
+    - redis: { a: replica z 1000, b: replica a 1000, c: replica a 990 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - { at: 2s, plan: [], because: [REPLICAOF has made it a replica of, redis-ha.io/from], withholds: [does not answer] }
+    - when: it has no link to that server
+      redis: { a: replica z 1000 down=0s, b: replica a 1000 down=0s, c: replica a 990 down=0s }
+      plan: ["promote a b c for failover after a: votes 2 epoch 8 others b c told a b c"]
+      because: [REPLICAOF has made it a replica of, redis-ha.io/from]
+      withholds: [restarted]
+
 a pod in the phase Failed is not dead for that reason alone:
   about: Kubernetes sets this phase for all pods of a lost node, where the processes may still run
   rounds:

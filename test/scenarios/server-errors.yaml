@@ -36,3 +36,26 @@ an old error is not reported because of one missing answer:
       sentinels: { d: refused }
       plan: []
       says: [StartRefused]
+
+an image that is too old for its volume:
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: refused }
+      pods:
+        a: image=redis:8.8
+        c: stateful volume=data-c image=redis:7.4 ended-with=Can't_handle_RDB_format_version_14
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: [StartRefused]
+      because: [too old for the data on its volume, rollout undo, delete pod c]
+      withholds: [pvc]
+    - when: only this pod had got the newer image
+      pods: { a: image=redis:7.4 }
+      plan: []
+      because: [delete pvc/data-c pod/c]
+      withholds: [rollout undo]
+    - when: no master has the data
+      redis: { a: refused, b: refused }
+      plan: []
+      because: [rollout undo]
+      withholds: [pvc]

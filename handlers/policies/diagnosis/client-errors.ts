@@ -64,14 +64,16 @@ const mayFollow = ({ isForReading, isRoutedByOwner, leadsTo, obstacle }: Service
   !isForReading && !isRoutedByOwner && leadsTo !== "all-pods" && obstacle === undefined;
 
 /** A server cannot tell through which Service a client came, so all are named. */
-function strayWritesMessage({ group, masterService }: GroupFacts, candidates: readonly ServiceCandidate[]): string {
+function strayWritesMessage({ group, masterService, members }: GroupFacts, candidates: readonly ServiceCandidate[]): string {
+  const hostPort = members.find(({ pod }) => pod.hostPort !== undefined)?.pod.hostPort;
   const what = "clients go on writing to a replica, and get READONLY";
   const master = masterService?.name ?? "";
   const ways = candidates.filter(({ selectsReplica }) => selectsReplica);
   const mendable = ways.filter(mayFollow).slice(0, MAX_NAMED);
   if (mendable.length === 0) {
     const names = [...ways.slice(0, MAX_NAMED).map(({ name }) => name), replicasServiceName(group.cluster)];
-    const cause = `${what}. They use Service ${names.join(" or ")}, the address of a pod, or an old connection`;
+    const ofNode = hostPort === undefined ? "" : `the hostPort ${hostPort} of a node, `;
+    const cause = `${what}. They use ${ofNode}Service ${names.join(" or ")}, the address of a pod, or an old connection`;
     return withHelp(cause, ADVICE.connectAnew(master).text);
   }
   const names = mendable.map(({ name }) => name);
@@ -79,5 +81,9 @@ function strayWritesMessage({ group, masterService }: GroupFacts, candidates: re
   const cost = mendable.some((way) => way.isHeadless)
     ? " A headless Service that follows the master gives replicas no names."
     : "";
-  return withHelp(`${what}. ${leads} there.${cost} Service ${master} takes writes`, ADVICE.leadToMaster(group, names).text);
+  const also = hostPort === undefined ? "" : `, and so can the hostPort ${hostPort}`;
+  return withHelp(
+    `${what}. ${leads} there${also}.${cost} Service ${master} takes writes`,
+    ADVICE.leadToMaster(group, names).text,
+  );
 }

@@ -8,7 +8,7 @@ import { mebibytes } from "../../../model/status/pod-remarks.ts";
 import { listed } from "../../../model/text/short.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import { NOTHING, type Policy } from "../policy.ts";
-import { helpFor, wordsOf } from "./what-helps.ts";
+import { helpFor, isRedisContainer, moreMemoryFor, wordsOf } from "./what-helps.ts";
 
 /** How many kills a group remembers, and how many pods a message names. */
 const MAX = { remembered: 20, named: 3 } as const;
@@ -98,6 +98,8 @@ function explain(kill: Kill, pod: PodFact, facts: GroupFacts): ExplainedKill {
   if (exitCode === 255) return { said, help: "find out why the node or its container runtime restarted" };
   if (exitCode !== 137) return { said, help: ADVICE.readLastLog(namespace, pod.name, container).text };
   // Some runtimes miss the kernel's report, and give the reason Error for a lack of memory.
+  if (!isRedisContainer(pod, container))
+    return { said, help: `if nobody killed it on purpose, it may have lacked memory: ${moreMemoryFor(container, pod)}` };
   const limit = pod.memoryLimit === undefined ? "the node's memory" : `the memory limit of ${mebibytes(pod.memoryLimit)}`;
   return { said, help: `if nobody killed it on purpose, compare its use with ${limit}, and set maxmemory to half of that` };
 }

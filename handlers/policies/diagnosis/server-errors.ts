@@ -7,7 +7,7 @@ import { REASON } from "../../../model/reasons.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { listed } from "../../../model/text/short.ts";
 import { type Context, NOTHING, type Policy } from "../policy.ts";
-import { withRolloutHelp } from "./what-helps.ts";
+import { withStartHelp } from "./what-helps.ts";
 
 export const serverErrors: Policy = (context) => {
   const notices = [stopped(context), unsaved(context.facts)].flatMap((notice) => notice ?? []);
@@ -31,7 +31,7 @@ function stopped(context: Context): Notice | undefined {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return {
     reason: REASON.StartRefused,
-    message: withRolloutHelp(`pod ${first.pod.name}${more} does not start: ${first.pod.lastError}`, context, first.pod),
+    message: withStartHelp(`pod ${first.pod.name}${more} does not start: ${first.pod.lastError}`, context, first.pod),
     pods: [first.pod.name],
   };
 }

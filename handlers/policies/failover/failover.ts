@@ -33,7 +33,7 @@ import { awaitedBeforeVoting, idleSentinels } from "../sentinels/new-voters.ts";
 import { wayOf } from "./attempts.ts";
 import { tooFewVoters, votesNeeded } from "./missing-voters.ts";
 import { toChoose } from "./promote-on-request.ts";
-import { begunPromotions, reasonToReplace } from "./proof.ts";
+import { begunPromotions, followsStranger, reasonToReplace } from "./proof.ts";
 import { electable, resignedMaster, waitForLastHistory } from "./stepped-down.ts";
 import { lostHistory, rank, silentCandidates } from "./successor.ts";
 
@@ -206,7 +206,9 @@ function unproven(context: Context, member: MemberFact | undefined, lost: Addres
   if (resignedMaster(context) !== undefined) return NOTHING;
   // Do not report a short silence: a reconnect may still succeed.
   if (lostForMs(facts, memory.lostAt) < FAILOVER.reportMs) return { actions: [], state: "masterless" };
-  const problem = `master ${member === undefined ? lost.ip : nameOf(member)} does not answer, but may still run`;
+  const name = member === undefined ? lost.ip : nameOf(member);
+  const command = followsStranger(facts, member);
+  const problem = command === undefined ? `master ${name} does not answer, but may still run` : `master ${name}: ${command}`;
   const needed = Math.max(majority(facts), facts.settings.quorum ?? 0);
   const lacksVotes = votingSentinels(facts, lost).length < needed;
   // A person may also choose a server that no failover would take.

@@ -3,6 +3,7 @@
  * dies"). It may be replaced if its process has ended, if a majority of the sentinels reports it as down, or if it has
  * handed over. A timeout that only redis-ha sees is not enough. The functions are pure.
  */
+import { PLAYER } from "../../../model/archive/archiver.ts";
 import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   addressOf,
@@ -16,6 +17,11 @@ import {
   redisUp,
   sameAddress,
 } from "../../../model/members.ts";
+import { ANNOTATION, PLACEHOLDER } from "../../../model/names.ts";
+import { short } from "../../../model/text/short.ts";
+
+/** A client chooses the host of REPLICAOF. */
+const MAX_HOST_LENGTH = 100;
 
 /**
  * Returns a text that says why another server may replace the master at `address`, or undefined without proof.
@@ -62,7 +68,7 @@ function proofOfDeath(
   if (own !== undefined) {
     if (hasResigned(own)) return promoted === undefined ? undefined : `it has stepped down, and ${promoted} was promoted already`;
     return own.role === "replica" && !own.linkUp && !isFollowingMember(facts, own.master)
-      ? "its process restarted and waits for a master"
+      ? (followsStranger(facts, dead) ?? "its process restarted and waits for a master")
       : undefined;
   }
   if (pod.containerEnded && redis?.state !== "timeout") return "the kubelet reports that its container ended";
@@ -86,6 +92,18 @@ function detectedBySentinels(facts: GroupFacts, member: MemberFact | undefined, 
   const down = watching.filter(({ master }) => master.flags.includes("s_down"));
   const needed = Math.max(majority(facts), ...watching.map(({ master }) => master.quorum));
   return down.length >= needed ? `${down.length} sentinels report it as down` : undefined;
+}
+
+/** Returns the cause if the server follows one outside the group. A restarted server follows an address of its own pod instead. */
+export function followsStranger(facts: GroupFacts, member: MemberFact | undefined): string | undefined {
+  const master = member && ownRedis(member)?.master;
+  if (master === undefined || isFollowingMember(facts, master)) return undefined;
+  const known = [{ ip: PLACEHOLDER.host, port: PLACEHOLDER.port }, PLAYER, ...facts.outsiders.map(({ address }) => address)];
+  if (known.some((address) => sameAddress(master, address))) return undefined;
+  return (
+    `REPLICAOF has made it a replica of ${short(master.ip, MAX_HOST_LENGTH)}:${master.port}, which is not in the group. ` +
+    `The group undoes that command. To import another Redis, start a new group with ${ANNOTATION.from} (docs/archive.md)`
+  );
 }
 
 function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number } | undefined): boolean {

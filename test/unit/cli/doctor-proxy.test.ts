@@ -1,9 +1,10 @@
 /** `redis-ha doctor` reports a network setup with which redis-ha was not tested, such as IPVS or Cilium. */
 
 import { expect, test } from "vitest";
-import { examine } from "../../../cli/doctor/examine.ts";
+import { examine, renderFindings } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
+import { PLAIN } from "../../../cli/terminal.ts";
 import type { Kube, KubeRequest } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import { trim } from "../../../kube/limits/trim.ts";
@@ -87,4 +88,10 @@ test("the annotation of Istio ambient outlasts the trimming of a pod", () => {
   const pod = { metadata: { annotations: { "ambient.istio.io/redirection": "enabled" } } };
   trim(pod, { keepManagedFields: false });
   expect(meshOf(pod)).toBe("Istio ambient");
+});
+
+test("doctor says that it has found no ConfigMap of a proxy, and not that an answer is missing", () => {
+  const lines = renderFindings([], [], 1, PLAIN, { notChecked: ["clock", "proxy"] });
+  expect(lines).toContain("not checked: proxy, because kube-system has no readable ConfigMap of kube-proxy or Cilium");
+  expect(lines).toContain("not checked: clock, because a server or the cluster gave no answer");
 });

@@ -292,3 +292,35 @@ test("a long output of a probe keeps the name of the probe", () => {
   const message = "Readiness probe failed: Warning\nI/O error\nI/O error\nError: Connection reset by peer\n";
   expect(quoted(message)).toBe("Readiness probe failed: I/O error I/O error Error: Connection reset by peer");
 });
+
+describe("a message names the cause", () => {
+  test.each(["3 node(s) had volume node affinity conflict", "3 node(s) didn't match PersistentVolume's node affinity"])(
+    "a volume on a node that is gone: %s",
+    (words) => {
+      const stallOf = (c: string, more: Round = {}): string => {
+        const round = { ...UNSTARTED, pods: { c }, status: unscheduled(words), ...more };
+        return warningsOf(round, { ...round, at: "60s" })[1]?.find((text) => text.startsWith("Stalled")) ?? "";
+      };
+      expect(stallOf("stateful volume=data-c")).toMatch(/bring back that node.*gone for good.*delete pvc\/data-c pod\/c$/);
+      const masterless = { redis: { a: "refused", b: "refused", c: "refused" } };
+      for (const text of [
+        stallOf("stateful volume=shared"),
+        stallOf("volume=data-c"),
+        stallOf("stateful volume=data-c", masterless),
+      ]) {
+        expect(text).toContain("bring back that node");
+        expect(text).not.toContain("pvc");
+      }
+    },
+  );
+
+  test.each(["Error", "OOMKilled"])("a sentinel that is killed (%s) needs no maxmemory", (reason) => {
+    const initContainerStatuses = (killed(reason, 137)?.containerStatuses ?? []).map((one) => ({
+      ...one,
+      name: "redis-ha-sentinel",
+    }));
+    const [[warning] = []] = warningsOf({ status: { initContainerStatuses } });
+    expect(warning).toMatch(/redis-ha-sentinel was killed.*injected-resources$/);
+    expect(warning).not.toContain("maxmemory");
+  });
+});
