@@ -109,8 +109,9 @@ has_times_of_copy() (
 )
 
 # Sets `data_origin` to `WORD:PLACED_AT:WRITTEN_AT` of the data that the server will load. It is empty if there is none.
+# Sets `copy_times` to a field of the boot report if has_times_of_copy is true.
 note_origin() {
-  data_origin=
+  data_origin='' copy_times=''
   has_claims || return 0
   case $newest in
   rdb) data_origin=$rdb_origin:$rdb_time ;;
@@ -118,10 +119,14 @@ note_origin() {
   *) forget_origin && return 0 ;;
   esac
   case $data_origin in
-  saved:* | unknown:*) data_origin=$(grep -sExm 1 '[a-z]+:[0-9]+:[0-9]+' "$(origin_note)" || line "$data_origin") ;;
+  saved:* | unknown:*)
+    data_origin=$(grep -sExm 1 '[a-z]+:[0-9]+:[0-9]+' "$(origin_note)" || line "$data_origin")
+    copy_times=$(grep -sxm 1 copy-times=yes "$(origin_note)")
+    ;;
+  *) if has_times_of_copy; then copy_times=copy-times=yes; fi ;;
   esac
   # Only the watcher removes the note, and it needs redis-cli. A full disk must not stop the start.
-  [ -z "$HA_CLI" ] || (umask "$mask" && line "$data_origin" >"$(origin_note)") 2>/dev/null || true
+  [ -z "$HA_CLI" ] || (umask "$mask" && printf '%s\n' "$data_origin" "$copy_times" >"$(origin_note)") 2>/dev/null || true
 }
 
 forget_origin() { ! has_claims || rm -f "$(origin_note)" 2>/dev/null || true; }

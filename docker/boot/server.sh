@@ -140,8 +140,7 @@ handle_damaged_files
 choose_data
 choose_copy_handling
 note_origin
-report=$(boot_report)${data_origin:+ origin=$data_origin}
-if has_times_of_copy; then report="$report copy-times=yes"; fi
+report=$(boot_report)${data_origin:+ origin=$data_origin}${copy_times:+ $copy_times}
 explain_overrides
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")
