@@ -169,6 +169,11 @@ a StatefulSet starts its next pod while the first one loads:
       service: *stopped
       plan: [mark a in sync]
       because: [loading its data]
+    - when: the first one misses an answer
+      redis: { a: timeout known was-loading, b: *loads }
+      pods: { a: volume=data-0 gate in-sync stateful, b: volume=data-1 gate stateful }
+      plan: [mark b in sync]
+    - { redis: { a: *loads, b: null }, pods: { a: volume=data-0 gate stateful, b: null }, plan: [mark a in sync] }
     - { when: the master Service was deleted, service: { selects: null, record: null, joined: null }, plan: [mark a in sync] }
     - { when: a rollout could end a plain pod, outsideUnread: true, plan: [] }
 

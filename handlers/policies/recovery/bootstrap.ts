@@ -46,7 +46,7 @@ export const bootstrap: Policy = (context): Step => {
   const up = withoutOldClaims(facts, redisUp(facts)).filter(({ member }) => !member.pod.orphan);
   const claimed =
     claim === undefined ? undefined : up.find(({ member }) => member.pod.uid === claim.uid && !member.pod.terminating);
-  const loading = up.filter(({ redis }) => redis.loading);
+  const loading = up.filter(({ redis }) => redis.loading).map(({ member }) => member);
   if (loading.length > 0) return awaitLoads(facts, loading);
   const late = redisMembers(facts).find(isLateWithData);
   if (late !== undefined) return waiting(REASON.WaitingForPods, `${nameOf(late)} has data, and does not answer at the moment`);

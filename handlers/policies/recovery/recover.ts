@@ -162,7 +162,7 @@ function waitForSilentLoad({ facts, up, record }: TotalOutage): Step | undefined
     const mayRun = !pod.terminating && !pod.containerEnded && (redis?.state === "timeout" || redis?.state === "unknown");
     return mayRun && redis.last?.loading === true && (redis.missedMs ?? redis.forMs) < facts.settings.recoveryWaitMs;
   });
-  return loading.length === 0 ? undefined : waiting(REASON.WaitingForPods, `${listed(loading.map(nameOf))} is loading its data`);
+  return loading.length === 0 ? undefined : awaitLoads(facts, loading);
 }
 
 /** Unlike the wait for other volumes, this one never ends by itself: a pool has claims that no pod has used for long. */
@@ -191,7 +191,7 @@ function waitForRestart({ facts, memory, up, record }: TotalOutage): Step | unde
 }
 
 function waitForLoad({ facts, up, record }: TotalOutage): Step | undefined {
-  const loading = up.filter(({ redis }) => redis.loading);
+  const loading = up.filter(({ redis }) => redis.loading).map(({ member }) => member);
   if (loading.length === 0 || up.some((one) => winsByAppendOnlyFile(one, unlessReplaced(facts, record)))) return undefined;
   return awaitLoads(facts, loading);
 }

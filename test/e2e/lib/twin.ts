@@ -31,7 +31,7 @@ export interface Seen {
   readonly waitedMs: number;
 }
 
-export const KEYS = 500;
+export const KEYS = 2000;
 const STEP_MS = 120_000;
 const LOAD_MS = 5000;
 /** A load of this length outlasts each wait of a test, which ends it itself. */
