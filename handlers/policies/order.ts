@@ -27,6 +27,7 @@ import { spread } from "./placement/spread.ts";
 import type { Policy } from "./policy.ts";
 import { bootstrap } from "./recovery/bootstrap.ts";
 import { damagedFiles } from "./recovery/damaged-files.ts";
+import { overlapLoads } from "./recovery/overlap-loads.ts";
 import { record } from "./recovery/record.ts";
 import { recover } from "./recovery/recover.ts";
 import { joinedClaims } from "./recovery/replaced-claims.ts";
@@ -107,6 +108,11 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
     policy: damagedFiles,
     does: "halts if no server starts because of damaged files, and names the best repair",
     why: "the policies below would wait for a server for ever",
+  },
+  {
+    policy: overlapLoads,
+    does: "lets a StatefulSet start its next pod while the earlier ones load their files",
+    why: "a restore or an adoption must keep its pods unready, and the policies below wait for the loads",
   },
   {
     policy: bootstrap,

@@ -1,4 +1,6 @@
 /** A user's readiness probe must not keep a StatefulSet from starting the pods that a recovery waits for. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { Sandbox } from "./sandbox.ts";
@@ -10,7 +12,11 @@ test.concurrent.for(SUPPORTED)("%s: the probe counts unless a new server awaits 
   const sandbox = await Sandbox.make(await serverBinary(name), "dash");
   onTestFinished(() => sandbox.close());
   const pod = await sandbox.pod();
-  const untilSkipped = () => until("a skipped probe", async () => (await pod.readinessProbe(...FAILS)) === 0);
+  const untilSkipped = async () => {
+    await pod.up();
+    await until("the end of the load", async () => !existsSync(join(pod.home, "redis/unsettled")));
+    await until("a skipped probe", async () => (await pod.readinessProbe(...FAILS)) === 0);
+  };
   const args = ["--replica-serve-stale-data", "no"];
   pod.startRedis(args);
   await untilSkipped();
@@ -35,4 +41,28 @@ test.concurrent.for(SUPPORTED)("%s: the probe counts unless a new server awaits 
   pod.kill();
   await pod.redis.ended;
   expect(await pod.readinessProbe(...FAILS), "without a server").toBe(3);
+});
+
+test("the probes pass while a server without a master loads in silence, and not if it hangs later", async ({
+  onTestFinished,
+}) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "dash");
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  pod.startRedis(["--appendonly", "yes"]);
+  await pod.up();
+  await pod.call("replicaof", "no", "one");
+  await pod.call("eval", "for i = 1, 1000 do redis.call('set', i, i) end", "0");
+  await until("the watcher", async () => (await pod.redis.log()).includes("this server is the master"));
+  pod.redis.signal("SIGSTOP");
+  expect(await pod.probe(...FAILS), "a server that hangs").toBe(3);
+  pod.kill();
+  await pod.redis.ended;
+
+  // A server answers only after each 1024 commands of an append-only file.
+  pod.startRedis(["--appendonly", "yes", "--key-load-delay", "1000000"]);
+  await until("the load", async () => (await pod.redis.log()).includes("DB loaded from base file"));
+  expect(await pod.probe("--wait"), "the startup probe").toBe(0);
+  expect(await pod.probe(...FAILS), "a liveness probe").toBe(0);
+  expect(await pod.readinessProbe(...FAILS)).toBe(0);
 });

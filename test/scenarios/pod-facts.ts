@@ -17,6 +17,7 @@ export function podOf(
   const priority = words.text("priority");
   const mayEnd = words.text("may-end");
   const label = words.text("label");
+  const usualLabel = lines.redis[name]?.startsWith("master") === true ? "master" : "replica";
   const downAfter = words.time("down-after");
   const masterName = words.text("master-name");
   return {
@@ -50,7 +51,7 @@ export function podOf(
     ...(words.has("stateful") && { ofStatefulSet: true }),
     ...sharedName(words),
     slot: words.has("slotless") ? undefined : words.number("slot", slot),
-    roleLabel: label ?? (lines.redis[name]?.startsWith("master") === true ? "master" : "replica"),
+    roleLabel: words.has("unlabelled") ? undefined : (label ?? usualLabel),
     hasReadinessGate: words.has("gate"),
     inSync: words.has("in-sync") ? true : words.has("out-of-sync") ? false : undefined,
     givenUp: words.has("given-up"),

@@ -163,33 +163,31 @@ a StatefulSet starts its next pod while the first one loads:
   show: [mark-pod]
   rounds:
     - redis: { a: &loads replica none 1 keys=3 rdb=-60s loading }
-      pods: { a: volume=data-0 gate stateful }
-      claims: *claims
+      pods: { a: &starts volume=data-0 gate stateful unlabelled }
       sentinels: { a: idle }
       service: *stopped
       plan: [mark a in sync]
       because: [loading its data]
-    - when: the first one misses an answer
-      redis: { a: timeout known was-loading, b: *loads }
-      pods: { a: volume=data-0 gate in-sync stateful, b: volume=data-1 gate stateful }
-      plan: [mark b in sync]
-    - { redis: { a: *loads, b: null }, pods: { a: volume=data-0 gate stateful, b: null }, plan: [mark a in sync] }
+    - { when: it is too busy to answer, redis: { a: timeout }, plan: [mark a in sync] }
     - { when: the master Service was deleted, service: { selects: null, record: null, joined: null }, plan: [mark a in sync] }
     - { when: a rollout could end a plain pod, outsideUnread: true, plan: [] }
 
-a pod that loads stays unready if a rollout could end more than a load:
+a pod that loads stays unready if that would not help, or a rollout could end more than a load:
   show: [mark-pod]
   rounds:
     - when: it belongs to a Deployment, which starts all pods at once
       redis: { a: *loads }
-      pods: { a: volume=data-0 gate }
+      pods: { a: volume=data-0 gate unlabelled }
       sentinels: { a: idle }
       service: *stopped
       plan: []
-    - { when: it has no volume, pods: { a: gate stateful }, plan: [] }
-    - when: another server has not restarted
-      redis: { b: replica x 900 replid=foreign down=60s }
-      pods: { a: volume=data-0 gate stateful, b: volume=data-1 gate stateful }
+    - { when: it has no volume, pods: { a: gate stateful unlabelled }, plan: [] }
+    - { when: it does not run, redis: { a: refused }, pods: { a: *starts }, plan: [] }
+    - { when: the handlers cannot reach it, redis: { a: timeout }, sentinels: { a: timeout }, plan: [] }
+    - when: another pod has run beside a master
+      redis: { a: *loads, b: replica x 900 replid=foreign down=60s }
+      pods: { b: volume=data-1 gate stateful }
+      sentinels: { a: idle }
       plan: []
       because: [loading its data]
 

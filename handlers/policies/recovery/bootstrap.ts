@@ -11,6 +11,7 @@ import {
   sentinelsUp,
 } from "../../../model/members.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
+import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP } from "../../../model/timing.ts";
 import { soleControlPlane } from "../../../model/workloads/nodes.ts";
 import { placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
@@ -28,7 +29,6 @@ import {
   unloadedFilesMessage,
 } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
-import { awaitLoads } from "./unread-volumes.ts";
 
 /**
  * The bootstrap begins when the Service has no master record and no sentinel names a master. The first step records the
@@ -46,8 +46,9 @@ export const bootstrap: Policy = (context): Step => {
   const up = withoutOldClaims(facts, redisUp(facts)).filter(({ member }) => !member.pod.orphan);
   const claimed =
     claim === undefined ? undefined : up.find(({ member }) => member.pod.uid === claim.uid && !member.pod.terminating);
-  const loading = up.filter(({ redis }) => redis.loading).map(({ member }) => member);
-  if (loading.length > 0) return awaitLoads(facts, loading);
+  const loading = up.filter(({ redis }) => redis.loading);
+  if (loading.length > 0)
+    return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
   const late = redisMembers(facts).find(isLateWithData);
   if (late !== undefined) return waiting(REASON.WaitingForPods, `${nameOf(late)} has data, and does not answer at the moment`);
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);

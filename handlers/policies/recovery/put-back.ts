@@ -21,7 +21,7 @@ import {
   unlessReplaced,
 } from "./rank-for-recovery.ts";
 
-export function lastMasterOf({ masterService }: GroupFacts): MasterRecord | undefined {
+function lastMasterOf({ masterService }: GroupFacts): MasterRecord | undefined {
   const record = masterService?.record;
   return record === undefined || isClaim(record) ? undefined : record;
 }

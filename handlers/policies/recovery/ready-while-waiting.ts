@@ -5,7 +5,7 @@ import type { Action } from "../../../model/plan.ts";
  * Marks a waiting pod as Ready, so that its StatefulSet creates the next pod, which may have the data. Skips a pod
  * without a volume: readiness would let a roll-out continue, which could delete the only copy of the data.
  */
-export function readyWhileWaiting({ member }: RedisMember): Action[] {
+export function readyWhileWaiting({ member }: Pick<RedisMember, "member">): Action[] {
   const { pod } = member;
   if (!pod.hasReadinessGate || pod.inSync === true || pod.volume === undefined || pod.terminating) return [];
   return [{ kind: "mark-pod", pod, role: undefined, inSync: true }];

@@ -55,7 +55,6 @@ import {
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
 import { howStartedOver } from "./start-over.ts";
-import { awaitLoads } from "./unread-volumes.ts";
 
 /**
  * Whether an unreachable pod may have data files because its Redis has run before. Even an emptyDir survives a
@@ -162,7 +161,7 @@ function waitForSilentLoad({ facts, up, record }: TotalOutage): Step | undefined
     const mayRun = !pod.terminating && !pod.containerEnded && (redis?.state === "timeout" || redis?.state === "unknown");
     return mayRun && redis.last?.loading === true && (redis.missedMs ?? redis.forMs) < facts.settings.recoveryWaitMs;
   });
-  return loading.length === 0 ? undefined : awaitLoads(facts, loading);
+  return loading.length === 0 ? undefined : waiting(REASON.WaitingForPods, `${listed(loading.map(nameOf))} is loading its data`);
 }
 
 /** Unlike the wait for other volumes, this one never ends by itself: a pool has claims that no pod has used for long. */
@@ -191,9 +190,9 @@ function waitForRestart({ facts, memory, up, record }: TotalOutage): Step | unde
 }
 
 function waitForLoad({ facts, up, record }: TotalOutage): Step | undefined {
-  const loading = up.filter(({ redis }) => redis.loading).map(({ member }) => member);
+  const loading = up.filter(({ redis }) => redis.loading);
   if (loading.length === 0 || up.some((one) => winsByAppendOnlyFile(one, unlessReplaced(facts, record)))) return undefined;
-  return awaitLoads(facts, loading);
+  return waiting(REASON.WaitingForPods, `${listed(loading.map(({ member }) => nameOf(member)))} is loading its data`);
 }
 
 function waitForAnswer({ facts }: TotalOutage): Step | undefined {

@@ -2,7 +2,7 @@
  * Recognizes a claim that was deleted and created again, as a restore from a volume snapshot does. Its keys are the
  * user's, and no recovery may overwrite them without asking (docs/design/recovery.md).
  */
-import type { ClaimFact, GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
+import type { ClaimFact, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { couldChooseForMs, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
@@ -38,13 +38,12 @@ function unusedRestore(facts: GroupFacts): Notice[] {
   return [{ reason: REASON.SourcePassedOver, message }];
 }
 
-export const hasRestarted = ({ role, linkDownMs }: RedisUp): boolean =>
-  role === "replica" && linkDownMs === Number.MAX_SAFE_INTEGER;
-
 /** Whether all running servers have only what they loaded at their start. Otherwise the group has not stopped. */
 export function haveAllRestarted(members: readonly MemberFact[]): boolean {
   const servers = members.flatMap(({ redis }) => (redis?.state === "up" ? [redis] : []));
-  return servers.length > 0 && servers.every(hasRestarted);
+  return (
+    servers.length > 0 && servers.every(({ role, linkDownMs }) => role === "replica" && linkDownMs === Number.MAX_SAFE_INTEGER)
+  );
 }
 
 interface Claims {

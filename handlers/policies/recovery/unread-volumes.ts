@@ -1,6 +1,6 @@
 /** Lets a group that was stopped read all its volumes before a master overwrites them. Any of them may have data that was put back. */
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
-import { couldChooseForMs, lastAnswer, lostForMs, nameOf, ownRedis, redisMembers, redisUp } from "../../../model/members.ts";
+import { couldChooseForMs, lostForMs, ownRedis, redisMembers, redisUp } from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
@@ -9,9 +9,9 @@ import { isInline } from "../../../model/volumes/pool.ts";
 import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { knownPool } from "./newest-claim.ts";
-import { hasFilesPutBack, joinedAt, lastMasterOf, wasStopped } from "./put-back.ts";
+import { hasFilesPutBack, joinedAt, wasStopped } from "./put-back.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
-import { hasRestarted, haveAllRestarted } from "./replaced-claims.ts";
+import { haveAllRestarted } from "./replaced-claims.ts";
 
 const volumesOf = (members: readonly MemberFact[]): string[] => members.flatMap(({ pod }) => pod.volume ?? []);
 
@@ -53,24 +53,6 @@ function volumesToCome({ facts, memory }: Context): string[] {
   // A StatefulSet creates no pod after one that is stuck.
   const isNextDue = members.length === redisUp(facts).length && wantsMorePods(facts, waitedMs);
   return [...volumesOf(starting), ...(isNextDue ? volumesWithoutPod(facts) : [])];
-}
-
-/**
- * Waits for these loads. A StatefulSet starts its next pod meanwhile, so that the loads overlap. No pod becomes Ready if a
- * rollout could then end data that is only in memory, or a plain pod.
- */
-export function awaitLoads(facts: GroupFacts, loading: readonly MemberFact[]): Step {
-  const mayHavePlainPod =
-    facts.outsiders.length > 0 || (lastMasterOf(facts) === undefined && facts.furtherOutsiders === "unread");
-  // A server that loads misses many answers.
-  const lastSeen = facts.members.flatMap((member) => {
-    const redis = member.redis?.state === "timeout" || member.redis?.state === "unknown" ? lastAnswer(member) : ownRedis(member);
-    return redis === undefined ? [] : [{ member, redis }];
-  });
-  const isAllOnVolumes = lastSeen.every(({ redis }) => hasRestarted(redis)) && !mayHavePlainPod;
-  const inOrder = isAllOnVolumes ? lastSeen.filter(({ member }) => member.pod.ofStatefulSet === true) : [];
-  const message = `${listed(loading.map(nameOf))} is loading its data`;
-  return waiting(REASON.WaitingForPods, message, inOrder.flatMap(readyWhileWaiting));
 }
 
 /** The first answer of a server shows whether its files were put back. Only then does the group wait for all loads. */
