@@ -75,6 +75,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly ended: boolean;
   /** the pod object is gone, but redis-ha still has a connection to its Redis (forced deletion) */
   readonly orphan: boolean;
+  /** the kubelet reports that the pod has lost its sandbox, so `ip` may be another pod's */
+  readonly hasNoSandbox?: true;
   /** the kubelet reports that the Redis container is not running but has run before */
   readonly containerEnded: boolean;
   /** the pod's Redis or sentinel has run at least once; this proves that the password Secret (if any) once existed */
@@ -158,6 +160,8 @@ export interface RedisUp {
   readonly copyTime?: { readonly since?: number | undefined; readonly lastMs?: number | undefined };
   /** bytes of the replication stream that it has processed (replica) or written (master) */
   readonly offset: number;
+  /** of a master: no write of a client lies beyond `offset`, as long as `count` stays (handlers/observe/last-write.ts) */
+  readonly lastWrite?: { readonly count: string; readonly offset: number };
   readonly replid: string;
   readonly replid2: string;
   /** the offset at which `replid` began (second_repl_offset); absent if the server had no earlier replication ID */
@@ -226,6 +230,8 @@ export interface PeerSeen {
   readonly ip: string;
   readonly port: number;
   readonly flags: readonly string[];
+  /** the master of a replica whose link is down, by its last answer to the sentinel */
+  readonly awaitedMaster?: string;
 }
 
 export interface Monitored {

@@ -38,10 +38,10 @@ export function addressOf(member: MemberFact): Address | undefined {
 }
 
 /**
- * Whether the pod has ended or is gone from the API. In both cases, another pod may now have its address. The processes
+ * Whether the pod has ended, is gone from the API, or has lost its sandbox. Another pod may now have its address. The processes
  * of a pod that is gone may still run (lost node, forced deletion).
  */
-const isOver = ({ ended, orphan }: PodFact): boolean => ended || orphan;
+const isOver = ({ ended, orphan, hasNoSandbox }: PodFact): boolean => ended || orphan || hasNoSandbox === true;
 
 /**
  * Returns the answer of a member's Redis, unless the answer may come from another pod that reuses the IP address. The
@@ -53,6 +53,10 @@ export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
   const own = redis.report === undefined ? !isOver(pod) : redis.report.podUid === pod.uid;
   return own ? redis : undefined;
 }
+
+/** The addresses of all pods that belong to the group, or to its workload. */
+export const ownAddresses = ({ members, lost = [], outsiders }: GroupFacts): Set<string | undefined> =>
+  new Set([...[...members, ...lost].map(({ pod }) => pod.ip), ...outsiders.map(({ address }) => address.ip)]);
 
 /** Members whose own Redis answered. */
 export const redisUp = readLast((facts: GroupFacts): readonly RedisMember[] => {
@@ -158,8 +162,11 @@ function showsSentinelRan({ started, slot, obstacle, hasRedis }: PodFact): boole
  */
 export const sentinelsThatRan = readLast((facts: GroupFacts): readonly MemberFact[] => {
   const peers = new Set<string | undefined>(monitoring(facts).flatMap(({ master }) => master.sentinels.map(({ ip }) => ip)));
+  // A pod that cannot start may have got the address of a dead peer.
+  const isKnownToPeer = ({ pod, sentinel }: MemberFact): boolean =>
+    peers.has(pod.ip) && (pod.started || sentinel?.state !== "refused");
   return sentinelMembers(facts).filter(
-    ({ pod, sentinel }) => sentinel?.state === "up" || peers.has(pod.ip) || showsSentinelRan(pod),
+    (member) => member.sentinel?.state === "up" || isKnownToPeer(member) || showsSentinelRan(member.pod),
   );
 });
 
@@ -172,9 +179,12 @@ export function voters(facts: GroupFacts): number {
   return Math.max(1, sentinelsThatRan(facts).length, ...counts);
 }
 
+/** More than half of `count`. */
+export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
+
 /** The votes that make a majority of all voters. */
 export function majority(facts: GroupFacts): number {
-  return Math.floor(voters(facts) / 2) + 1;
+  return majorityOf(voters(facts));
 }
 
 /**
@@ -192,7 +202,7 @@ export const livingSentinels = readLast((facts: GroupFacts): readonly MemberFact
 
 /** More than half of the living sentinels. Unlike `majority`, this does not count dead peers. */
 export function livingMajority(facts: GroupFacts): number {
-  return Math.floor(livingSentinels(facts).length / 2) + 1;
+  return majorityOf(livingSentinels(facts).length);
 }
 
 /**

@@ -48,10 +48,12 @@ export interface Memory extends CausesMemory, CopiesMemory {
   readonly firstSeenAt: number;
   /** since when this handlers process has held the Lease; undefined: it is not the leader */
   readonly leadingSince: number | undefined;
-  /** since when a sentinel has listed each dead peer or replica; the keys come from `deadEntries` (sentinels.ts) */
+  /** since when a sentinel has listed each dead peer; the keys come from `deadEntries` (sentinels.ts) */
   readonly deadSince: ReadonlyMap<string, number>;
-  /** when a sentinel was last reset; only one is reset at a time */
-  readonly sentinelResetAt: number;
+  /** by pod UID: when its sentinel was reset, if that was a moment ago */
+  readonly sentinelResets: ReadonlyMap<string, number>;
+  /** by IP address: the run ID of the group's last server there, while a sentinel may list that address */
+  readonly serversSeen: ReadonlyMap<string, string>;
   /** the epoch that the sentinels must reach before `writeOff` writes off several of them */
   readonly raisedEpoch?: number | undefined;
   /** the loss of the quorum was reported, and the quorum has not come back yet */
@@ -133,7 +135,8 @@ export function freshMemory(at: number): Memory {
     firstSeenAt: at,
     leadingSince: undefined,
     deadSince: new Map(),
-    sentinelResetAt: 0,
+    sentinelResets: new Map(),
+    serversSeen: new Map(),
     sentinelRestartedAt: 0,
     quorumLost: false,
     smallerSince: undefined,

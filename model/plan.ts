@@ -4,7 +4,7 @@ import type { Difference } from "./adoption/comparison.ts";
 import type { ReturnServiceAction, TakeServiceAction } from "./adoption/services.ts";
 import type { Order } from "./archive/archiver.ts";
 import type { Restoration } from "./archive/restore.ts";
-import type { Address, MemberFact, Monitored, OutsiderFact, PodFact, RedisUp } from "./facts.ts";
+import type { Address, MemberFact, Monitored, OutsiderFact, PeerSeen, PodFact, RedisUp } from "./facts.ts";
 import type { Memory } from "./memory.ts";
 import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
@@ -263,6 +263,8 @@ export interface ForgetAction {
   readonly monitored: Monitored;
   /** the other sentinels that watch the group; `member` is told of them after the reset */
   readonly peers: readonly MemberFact[];
+  /** the further sentinels that `member` is told of, so that their votes go on counting */
+  readonly silentPeers: readonly PeerSeen[];
 }
 
 /** Restarts a sentinel that has the ID of another sentinel. The boot script derives a new ID from the pod's slot. */

@@ -143,6 +143,7 @@ export const REASON = {
   // other controllers
   ScaledDown: "ScaledDown",
   ForeignReplica: "ForeignReplica",
+  ForeignServerConverted: "ForeignServerConverted",
   ArgoCdOutOfSync: "ArgoCdOutOfSync",
   // what the group survives
   AtRisk: "AtRisk",
@@ -280,6 +281,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.WritesLost,
   REASON.PodNotReplaced,
   REASON.ScaledDown,
+  REASON.ForeignServerConverted,
   REASON.ArgoCdOutOfSync,
   REASON.ClaimUnavailable,
   REASON.QuorumLost,

@@ -2,8 +2,7 @@
  * Decides from pods which addresses the agent may act on. It reads only what a tenant cannot change on a running pod:
  * the status and the spec. A label can only exclude a pod. Pure.
  */
-import { hasNoSandbox } from "../handlers/watch/address-state.ts";
-import { hasEnded, isGivenUp } from "../handlers/watch/pod-fact.ts";
+import { hasEnded, hasNoSandbox, isGivenUp } from "../handlers/watch/pod-fact.ts";
 import { admittedSettings, groupOf } from "../handlers/watch/pod-spec.ts";
 import { type Fields, METADATA, pick } from "../kube/pick.ts";
 import type { Pod } from "../kube/types.ts";

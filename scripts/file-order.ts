@@ -4,11 +4,12 @@ import { BaseSequencer } from "vitest/node";
 
 /**
  * These files of test/e2e run alone, in this order.
+ * The first two choose the address of a node's next pod.
  * In `guard-pause` only the guard may cause the failover, and its peers do not rely on a guard that waits for the CPU.
  * The admissions of `webhook-rollout` fill both cores, and a webhook without CPU time fails its readiness probe.
  * The tests of rights are last, because they check the API requests of the whole run against the RBAC rules.
  */
-const ALONE = ["guard-pause", "webhook-rollout", "rights", "rights-used"];
+const ALONE = ["address-reuse", "strangers", "guard-pause", "webhook-rollout", "rights", "rights-used"];
 
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [

@@ -207,7 +207,7 @@ function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
     finding(
       "warning",
       "data",
-      `${name} has no password. Every client in the network can write, and if a pod address is reused, another server could replicate from it`,
+      `${name} has no password. Every client in the network can write, and another Redis that gets the address of one of its deleted pods can lose its data`,
       ADVICE.readAboutAddingPassword(),
     ),
   ];

@@ -22,11 +22,11 @@ import {
   stringMap,
   strings,
 } from "../../webhook/json.ts";
-import { EVICTABLE_VOLUMES } from "../../webhook/pod/autoscaler.ts";
 import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
 import { jsonPointer, type Operation, type Path } from "../../webhook/pod/patch.ts";
 import { tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
+import { SCRATCH_LISTS } from "../../webhook/pod/scratch-volumes.ts";
 import { SENTINEL_PROBE_TIMES } from "../../webhook/pod/sentinel-container.ts";
 import { isOurSpread } from "../../webhook/pod/spread.ts";
 import { isOurVariable } from "./patch-parts.ts";
@@ -59,12 +59,16 @@ const USER_LABELS: readonly string[] = [LABEL.role];
 export function uninject(pod: JsonObject, options: UninjectOptions = {}): Uninjected {
   const work = new Work();
   const { settings } = parseSettings(stringMap(at(pod, "metadata", "annotations")), stringMap(at(pod, "metadata", "labels")));
-  const evictable = asString(at(pod, "metadata", "annotations", EVICTABLE_VOLUMES))?.split(",") ?? [];
-  const ofUser = evictable.filter((name) => !VOLUMES.includes(name));
-  if (ofUser.length > 0 && ofUser.length < evictable.length)
-    work.replace(["metadata", "annotations", EVICTABLE_VOLUMES], ofUser.join(","));
+  const listedBy = (key: string): string[] => asString(at(pod, "metadata", "annotations", key))?.split(",") ?? [];
+  const ofUser = (key: string): string[] => listedBy(key).filter((name) => !VOLUMES.includes(name));
+  for (const key of SCRATCH_LISTS) {
+    const kept = ofUser(key);
+    if (kept.length > 0 && kept.length < listedBy(key).length) work.replace(["metadata", "annotations", key], kept.join(","));
+  }
   work.keys(pod, ["metadata", "annotations"], (key) =>
-    key === EVICTABLE_VOLUMES ? ofUser.length === 0 : key.startsWith(PREFIX) && !(options.keepSettings === true && !isMark(key)),
+    SCRATCH_LISTS.includes(key)
+      ? ofUser(key).length === 0
+      : key.startsWith(PREFIX) && !(options.keepSettings === true && !isMark(key)),
   );
   work.keys(
     pod,

@@ -13,9 +13,9 @@ choose_master() {
     start_line="starting as a waiting replica: no sentinel names a master for $HA_NAME yet"
   elif [ "$1 $2" = "$HA_POD_IP $HA_PORT" ]; then
     start_line="starting as a waiting replica: the sentinels name this pod ($1:$2) as the master of $HA_NAME, but a restarted server may have lost data"
-  elif [ "$(role_of "$1" "$2")" != master ]; then
-    # The named server is down, is a replica, or now belongs to a group with another password. Do not copy from it.
-    start_line="starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master"
+  elif ! is_group_master "$1" "$2"; then
+    # The named server is down, is a replica, or now belongs to another application. Do not copy from it.
+    start_line="starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master, or is a plain Redis"
   elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
     # Do not attach to a master that may be cut off. A new replica could satisfy its min-replicas-to-write, so the master
     # would accept writes again. A failover would then discard those writes (docs/design/partitions.md).

@@ -64,7 +64,8 @@ listed_replicas() {
       split("", value)
       for (i = 1; i <= NF; i++) { at = index($i, "="); value[substr($i, 1, at - 1)] = substr($i, at + 1) }
       has_copy = value["state"] == "online" && value["offset"] + 0 > 0 && value["lag"] + 0 <= 6
-      if (value["port"] != -1) print value["ip"], value["port"], (has_copy ? "yes" : "no")
+      # The archiver announces the port -1, and a replica outside the group the port 1. Neither can take over.
+      if (value["port"] + 0 > 1) print value["ip"], value["port"], (has_copy ? "yes" : "no")
     }'
 }
 

@@ -61,6 +61,17 @@ die() {
   exit 1
 }
 
+# The line by which a file says that this pod has written its folder.
+HA_OWNER_LINE="# pod ${REDIS_HA_POD_UID:-unknown}"
+
+# discard_foreign_state FILE: empties the folder of FILE, unless FILE has this pod's HA_OWNER_LINE. A backup tool can
+# restore the emptyDir of another pod, and a sentinel with that state would join the other pod's group.
+discard_foreign_state() {
+  ! grep -qsxF "$HA_OWNER_LINE" "$1" || return 0
+  [ ! -e "$1" ] || log "discarding the files in ${1%/*}, because another pod has written them"
+  rm -rf "${1%/*}"/* "${1%/*}"/.[!.]* 2>/dev/null
+}
+
 now() { date +%s; }
 
 # Prints a configuration line. `echo` would interpret backslashes.
@@ -324,6 +335,14 @@ role_of() {
     NR == 1 { role = $1 }
     NR > 1 && NR < 5 { rest = rest " " $1 }
     END { if (role == "master") print role; else if (role == "slave") print role rest }'
+}
+
+# is_group_master HOST PORT: true if the server there is a master, and no plain Redis that has got the address of a former
+# one. A replica of that server would lose its data. With a password, no replica can sync from such a server.
+is_group_master() {
+  [ "$(role_of "$1" "$2")" = master ] || return 1
+  [ -z "${REDIS_HA_PASSWORD:-}" ] || return 0
+  cli 1 "$1" "$2" config get syslog-ident | grep -q '^redis-ha uid='
 }
 
 # info_value SECTION KEY HOST PORT: prints one value of INFO, or nothing without an answer.

@@ -154,7 +154,7 @@ attach() {
   time_observation "named $named"
   [ "$observed_s" -ge 3 ] && majority || return 0
   # shellcheck disable=SC2086 # address and port
-  [ "$(role_of $named)" = master ] && printf '%s\n' "$answers" | is_reached $named || return 0
+  is_group_master $named && printf '%s\n' "$answers" | is_reached $named || return 0
   log "attaching to ${named% *}:${named#* }, which $agreeing of $voters sentinels name as the master of $HA_NAME"
   # shellcheck disable=SC2086
   cli 2 "$HA_LOCAL" "$HA_PORT" replicaof $named >/dev/null

@@ -1,5 +1,6 @@
 /** Demotes a second writable server at once, and reports how many bytes of writes are lost. */
 
+import type { Address, MasterRecord } from "../../model/facts.ts";
 import { ownRedis } from "../../model/members.ts";
 import type { FenceAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
@@ -10,7 +11,7 @@ import { cutLate, cutUnlessMaster, untilRouted } from "./cut.ts";
 import { demote, isDemoted } from "./demote.ts";
 import { replaceLoop } from "./newest-loop.ts";
 import { Pause } from "./pause.ts";
-import { type Replication, replicationOf } from "./replication-info.ts";
+import { type Replication, readWriteCount, replicationOf } from "./replication-info.ts";
 import { retireLeft } from "./retire.ts";
 
 /**
@@ -25,9 +26,10 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
   if (paused.outcome !== "done") return paused;
   const master = { name: action.master.ip, address: action.master, link: context.links.redisLinkAt(action.master) };
   // Read both offsets now, even if the answers are slow: after the demotion the lost bytes cannot be counted.
-  const [oldMaster = new Map(), newMaster = new Map()] = await Promise.all([
+  const [oldMaster = new Map(), newMaster = new Map(), writeCount] = await Promise.all([
     replicationOf(link, TRANSFER.fenceOffsetsMs),
     replicationOf(master.link, TRANSFER.fenceOffsetsMs),
+    readWriteCount(link, TRANSFER.fenceOffsetsMs),
   ]);
   if (!context.leading()) return refused(NOT_LEADING);
   const redis = ownRedis(action.member);
@@ -36,7 +38,8 @@ export async function fence(context: ActContext, action: FenceAction): Promise<A
     ? await retireLeft(context, pause, master)
     : await demote(context, link, action.master, TRANSFER.demoteMs);
   if (!isDemoted(demotion)) return failed(`${action.member.pod.name} could not be demoted: ${demotion.why}`);
-  sayLost(context, action, lostBytes(oldMaster, newMaster));
+  const lastWrite = redis?.lastWrite?.count === writeCount ? redis?.lastWrite : undefined;
+  sayLost(context, action, lostBytes(oldMaster, newMaster, lastWrite?.offset));
   if (!isPlanned) context.background(cutFenced(context, pause, action.master.ip));
   return DONE;
 }
@@ -57,26 +60,31 @@ export async function cutFenced(context: ActContext, pause: Pause, to: string): 
 /**
  * Returns how many bytes the old master wrote after the two servers diverged. These bytes are lost. Returns 0 if the
  * offsets cannot be compared. The last shared offset is the new master's `second_repl_offset - 1`.
+ * @param writesEndAt the offset beyond which the old master's stream has no write of a client, if that is known
  */
-export function lostBytes(oldMaster: Replication, newMaster: Replication): number {
+export function lostBytes(oldMaster: Replication, newMaster: Replication, writesEndAt = Number.POSITIVE_INFINITY): number {
   const common = newMaster.get("master_replid2") === oldMaster.get("master_replid");
-  const lost = Number(oldMaster.get("master_repl_offset")) - (Number(newMaster.get("second_repl_offset")) - 1);
+  const end = Math.min(Number(oldMaster.get("master_repl_offset")), writesEndAt);
+  const lost = end - (Number(newMaster.get("second_repl_offset")) - 1);
   return common && Number.isFinite(lost) ? Math.max(0, lost) : 0;
 }
 
 function sayLost(context: ActContext, action: FenceAction, lost: number): void {
   if (lost === 0) return;
-  context.say(REASON.WritesLost, lostText(action.member.pod.name, lost, context.facts.masterService?.record?.since, new Date()), {
-    lostBytes: lost,
-  });
+  const since = masterSince(context.facts.masterService?.record, action.master);
+  context.say(REASON.WritesLost, lostText(action.member.pod.name, lost, since, new Date()), { lostBytes: lost });
 }
 
+/** When the new master got its role. After a failover by Sentinel, the record can still be that of the old master. */
+export const masterSince = (record: Pick<MasterRecord, "ip" | "since"> | undefined, master: Address): string | undefined =>
+  record?.ip === master.ip ? record.since : undefined;
+
 /**
- * Returns the message about lost writes.
- * @param since the time of the new master's promotion, from the master record
+ * Returns the message about lost writes. The amount is a limit, because Sentinel's messages lie between the writes.
+ * @param since when the new master got its role, if that is known
  */
 export function lostText(pod: string, bytes: number, since: string | undefined, until: Date): string {
   const amount = bytes < 10_000 ? `${bytes} bytes` : `${Math.round(bytes / 1000)} kB`;
-  const between = since === undefined ? `until ${until.toISOString()}` : `between ${since} and ${until.toISOString()}`;
-  return `lost ${amount} of writes taken by ${pod} ${between}, when another pod was already master`;
+  const promotion = since === undefined ? "" : `, before ${since}`;
+  return `lost up to ${amount} of writes taken by ${pod} until ${until.toISOString()}. The loss began when the new master last heard from that pod${promotion}`;
 }

@@ -3,6 +3,7 @@
  * memory budget counts it and an action may keep it during a long wait.
  */
 import { copyOf } from "../../model/text/short.ts";
+import { writeCountOf } from "../observe/last-write.ts";
 import { infoFields } from "../observe/replies.ts";
 import type { Link } from "../redis/link.ts";
 
@@ -37,4 +38,10 @@ export async function replicationOf(link: Link | undefined, withinMs?: number): 
 export async function connectedClients(link: Link): Promise<number | undefined> {
   const [info] = await link.all([["INFO", "clients"]]);
   return info instanceof Error ? undefined : Number(infoFields(info, /(?!connected_clients:)/y).get("connected_clients"));
+}
+
+/** Returns the text that changes with each write (observe/last-write.ts), or undefined if the command fails. */
+export async function readWriteCount(link: Link, withinMs: number): Promise<string | undefined> {
+  const [info] = await link.all([["INFO", "persistence"]], withinMs);
+  return info instanceof Error ? undefined : writeCountOf(infoFields(info, /(?!rdb_)/y));
 }

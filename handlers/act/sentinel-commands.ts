@@ -17,9 +17,10 @@ import type {
 } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { SENTINELS } from "../../model/timing.ts";
+import { mayBeReset } from "../model/sentinel-settings.ts";
 import { flatFields } from "../observe/replies.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, sentinelLink } from "./context.ts";
-import { introduce, sayHello } from "./hello.ts";
+import { askSentinel, introduce, sayHello } from "./hello.ts";
 import { askVote } from "./votes.ts";
 
 const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
@@ -130,7 +131,7 @@ function authentication({ links: { password, own } }: ActContext, { pod }: Membe
 }
 
 /**
- * Sends SENTINEL RESET to one sentinel, and then tells it which peers still run. The sentinel keeps its master and
+ * Sends SENTINEL RESET to one sentinel, and then tells it which peers still count. The sentinel keeps its master and
  * epoch, and rediscovers the replicas from the master's next INFO. Meanwhile the other sentinels can fail over, if they
  * are a majority.
  */
@@ -144,10 +145,15 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
       : [],
   );
   try {
+    // An earlier action of this round may have changed the master, or begun an election, which a reset would abort.
+    const answer = await askSentinel(context, action.member);
+    const watched = answer === "silent" ? undefined : answer.master;
+    if (watched === undefined || !sameAddress(watched.address, action.monitored.address) || !mayBeReset(watched))
+      return refused(`sentinel ${action.member.pod.name} is silent, or takes part in a change of master`);
     await link.call(["SENTINEL", "RESET", context.links.masterName], SENTINELS.commandMs);
     // With `promotion: sentinel` the peers send their own hellos within 2 s.
     if (context.facts.settings.promotion !== "sentinel")
-      for (const peer of peers) await introduce(context, action.member, peer, action.monitored);
+      for (const peer of [...peers, ...action.silentPeers]) await introduce(context, action.member, peer, action.monitored);
     return DONE;
   } catch (error) {
     return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);

@@ -2,11 +2,11 @@
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import type { GroupFacts } from "../../model/facts.ts";
-import { redisUp } from "../../model/members.ts";
+import type { GroupFacts, ReplicaSeen } from "../../model/facts.ts";
+import { ownAddresses, redisUp } from "../../model/members.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
 import { isJobPod } from "../../model/workloads/job-pods.ts";
-import type { ForeignReplica } from "../../model/workloads/other-controllers.ts";
+import { type ForeignReplica, UNREACHABLE_PORT } from "../../model/workloads/other-controllers.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { deploymentName } from "../pool/state.ts";
 import type { GroupOptions } from "../shared/source.ts";
@@ -36,6 +36,7 @@ interface Options extends Pick<GroupOptions, "kube" | "group" | "log"> {
 interface ForeignLink {
   /** the address that the replica announces, which can be any text */
   readonly ip: string;
+  readonly port: number;
   /** the name and the UID of the pod that it replicates from */
   readonly source: string;
   readonly uid: string;
@@ -69,9 +70,9 @@ class ForeignReplicas {
       };
       this.#task.start(lookUp, (err) => this.#options.log.debug({ err }, "the pod of a replica could not be looked up"));
     }
-    return links.flatMap(({ ip, source }) => {
+    return links.flatMap(({ ip, port, source }) => {
       const who = this.#seen.get(ip)?.who;
-      return who ? [{ who, source }] : [];
+      return who ? [{ who, source, address: { ip, port } }] : [];
     });
   }
 
@@ -109,16 +110,14 @@ class ForeignReplicas {
   }
 }
 
-const ownAddresses = ({ members, lost = [], outsiders }: GroupFacts): Set<string | undefined> =>
-  new Set([...[...members, ...lost].map(({ pod }) => pod.ip), ...outsiders.map(({ address }) => address.ip)]);
-
 function foreignLinks(facts: GroupFacts): ForeignLink[] {
   const own = ownAddresses(facts);
   return redisUp(facts).flatMap(({ member: { pod }, redis }) => {
-    const announced = redis.replicas.filter(({ online, lagS }) => online && lagS <= MAX_LAG_S).map(({ ip }) => ip);
+    const announced = redis.replicas.filter(({ online, lagS, port }) => online && lagS <= MAX_LAG_S && port !== UNREACHABLE_PORT);
     // A stranger that announces the address of a member shows as a second replica with it.
-    const isForeign = (ip: string, index: number): boolean => !own.has(ip) || announced.indexOf(ip) < index || ip === pod.ip;
-    return announced.filter(isForeign).map((ip) => ({ ip, source: pod.name, uid: pod.uid }));
+    const isForeign = ({ ip }: ReplicaSeen, index: number): boolean =>
+      !own.has(ip) || announced.findIndex((one) => one.ip === ip) < index || ip === pod.ip;
+    return announced.filter(isForeign).map(({ ip, port }) => ({ ip, port, source: pod.name, uid: pod.uid }));
   });
 }
 

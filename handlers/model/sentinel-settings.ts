@@ -1,5 +1,5 @@
 import type { GroupFacts, Monitored } from "../../model/facts.ts";
-import { redisMembers, sentinelsThatRan } from "../../model/members.ts";
+import { majorityOf, redisMembers, sentinelsThatRan } from "../../model/members.ts";
 import type { SentinelSettings } from "../../model/plan.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { SentinelSettings } from "../../model/plan.ts";
 export function wantedSettings(facts: GroupFacts): SentinelSettings {
   const replicas = redisMembers(facts).filter(({ pod }) => !pod.terminating && !pod.orphan).length - 1;
   return {
-    quorum: facts.settings.quorum ?? Math.floor(identities(facts) / 2) + 1,
+    quorum: facts.settings.quorum ?? majorityOf(identities(facts)),
     downAfterMs: facts.settings.downAfterMs,
     failoverTimeoutMs: facts.settings.failoverTimeoutMs,
     parallelSyncs: facts.settings.parallelSyncs ?? Math.max(1, replicas),
@@ -23,7 +23,7 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
  */
 export function quorumFor(facts: GroupFacts, has: Monitored, wanted: SentinelSettings): number {
   if (facts.settings.quorum !== undefined) return wanted.quorum;
-  const majorityOfKnown = Math.floor((has.sentinels.length + 1) / 2) + 1;
+  const majorityOfKnown = majorityOf(has.sentinels.length + 1);
   const kept = Math.min(has.quorum, majorityOfKnown);
   return Math.max(wanted.quorum, kept);
 }
@@ -38,3 +38,7 @@ function identities(facts: GroupFacts): number {
   const slots = new Set(members.flatMap(({ pod }) => pod.slot ?? []));
   return Math.max(1, slots.size > 0 ? slots.size : members.filter(({ pod }) => !pod.terminating).length);
 }
+
+/** A sentinel that misses its master or runs an election needs its replicas, which SENTINEL RESET takes away. */
+export const mayBeReset = ({ flags }: Pick<Monitored, "flags">): boolean =>
+  !flags.some((flag) => flag === "s_down" || flag === "o_down" || flag === "failover_in_progress");

@@ -13,6 +13,7 @@ import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
 import type { ArchiverReader } from "./archiver-reader.ts";
+import { withLastWrite } from "./last-write.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { allSettings, type SettingsReader } from "./settings-reader.ts";
 import { withCopyTime } from "./sync-time.ts";
@@ -71,7 +72,7 @@ export async function readRedis(member: Member, withSettings: boolean, withUsers
     if (fact !== undefined && withUsers && member.users.needsReading(fact)) await member.users.read(link, fact.runId);
     if (fact !== undefined && reserve(member, link, fact)) {
       member.missedAt.redis = undefined;
-      const withStop = withStopping(fact, member.lastRedis, steadyNow(), member.pod.graceMs);
+      const withStop = withStopping(withLastWrite(fact, member.lastRedis), member.lastRedis, steadyNow(), member.pod.graceMs);
       const withRewrite = withFirstRewrite(withStop, member.lastRedis, member.pod.inSync === true);
       member.lastRedis = withLists(member, withCopyTime(withRewrite, member.lastRedis, steadyNow()), withSettings, withUsers);
       return member.lastRedis;

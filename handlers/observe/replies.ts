@@ -10,6 +10,7 @@ import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/servers/guard.ts";
 import type { Usage } from "../../model/status/causes.ts";
 import { copyOf } from "../../model/text/short.ts";
+import { writeCountOf } from "./last-write.ts";
 import { copyLoadOf, OF_COPY_LOAD } from "./sync-load.ts";
 
 /** Matches the names of the statistics in INFO that `usageOf` reads. */
@@ -217,6 +218,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     ...appendOnlyOf(fields),
     ...lastSaveOf(fields),
     offset: isMaster ? number(fields.get("master_repl_offset")) : number(fields.get("slave_repl_offset")),
+    ...lastWriteOf(fields),
     replid: keptId(fields.get("master_replid")),
     replid2: keptId(fields.get("master_replid2")),
     ...(secondOffset > 0 ? { secondOffset } : {}),
@@ -235,6 +237,11 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     ...(guard === undefined ? {} : { guard }),
     linkDownMs: isMaster || linkUp ? 0 : downFor(fields.get("master_link_down_since_seconds")),
   };
+}
+
+function lastWriteOf(info: ReadonlyMap<string, string>): Pick<RedisUp, "lastWrite"> {
+  const count = info.get("role") === "master" ? writeCountOf(info) : undefined;
+  return count === undefined ? {} : { lastWrite: { count, offset: number(info.get("master_repl_offset")) } };
 }
 
 function lastSaveOf(info: ReadonlyMap<string, string>): Pick<RedisUp, "lastSaveS"> {
@@ -267,7 +274,15 @@ function peers(reply: unknown): PeerSeen[] {
     ip: keptId(flatField(entry, "ip")),
     port: number(flatField(entry, "port")),
     flags: flagsOf(flatField(entry, "flags")),
+    ...awaitedMasterOf(entry),
   }));
+}
+
+/** Sentinel shows the host `?` for a server that has never answered as a replica. */
+function awaitedMasterOf(entry: unknown): Pick<PeerSeen, "awaitedMaster"> {
+  const isWaiting = flatField(entry, "master-link-status") === "err" && flatField(entry, "role-reported") === "slave";
+  const host = isWaiting ? flatField(entry, "master-host") : "?";
+  return host === "?" ? {} : { awaitedMaster: keptId(host) };
 }
 
 /** The failover state of a sentinel that has begun an election, but has not won it (sentinel.c, sentinelFailoverStateStr). */

@@ -35,7 +35,7 @@ import { type AddressOwner, listedOwner } from "../redis/address-owner.ts";
 import { passwordsOn } from "../secrets/kept-passwords.ts";
 import { masterRecord } from "../service/service-fact.ts";
 import { disownGivenBack } from "../service/spec-ownership.ts";
-import { hasNoSandbox } from "../watch/address-state.ts";
+import { hasNoSandbox } from "../watch/pod-fact.ts";
 import { outsiderOf } from "../watch/workload-refs.ts";
 import { nextGroupOf } from "./next-group.ts";
 

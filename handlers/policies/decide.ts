@@ -79,7 +79,7 @@ export function decide(observed: GroupFacts, before: Memory): Plan {
   const notices: Notice[] = [];
   let state: Plan["state"] | undefined;
   const take = (policy: Policy): Step => {
-    const context: Context = { facts, found, memory, notices, state };
+    const context: Context = { facts, found, memory, notices, state, planned: actions };
     const step = policy(context);
     actions.push(...step.actions);
     for (const notice of step.notices ?? []) notices.push({ ...notice, message: short(notice.message) });

@@ -39,6 +39,7 @@ import { giveUp } from "./routing/give-up.ts";
 import { marks } from "./routing/marks.ts";
 import { route } from "./routing/route.ts";
 import { strayClients } from "./routing/stray-clients.ts";
+import { freedAddresses } from "./sentinels/freed-addresses.ts";
 import { lostPods, writeOff } from "./sentinels/lost-pods.ts";
 import { priorities } from "./sentinels/priorities.ts";
 import { quorumAndHalt } from "./sentinels/quorum-and-halt.ts";
@@ -50,6 +51,7 @@ import { unfinished } from "./switchover/unfinished.ts";
 import { copyUsers, restoreUsers } from "./users/copy-users.ts";
 import { passwordChange } from "./users/password-change.ts";
 import { separateUsers } from "./users/separate-users.ts";
+import { foreignServers } from "./workloads/foreign-servers.ts";
 import { growth } from "./workloads/growth.ts";
 import { otherControllers } from "./workloads/other-controllers.ts";
 import { progressDeadline } from "./workloads/progress-deadline.ts";
@@ -202,8 +204,13 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     everyRound: false,
   },
   {
+    policy: freedAddresses,
+    does: "makes the sentinels forget the address of a server that is gone, before they command the next one there",
+    everyRound: true,
+  },
+  {
     policy: forget,
-    does: "removes dead peers and replicas from the sentinels",
+    does: "removes dead peers from the sentinels",
     everyRound: false,
   },
   {
@@ -240,9 +247,10 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: annotationProblems, does: "reports invalid annotations, and pods with different settings", everyRound: true },
   {
     policy: otherControllers,
-    does: "reports who scales the group down, replicates from it, or syncs it in vain",
+    does: "reports who scales the group down, or syncs it in vain",
     everyRound: true,
   },
+  { policy: foreignServers, does: "reports servers outside the group that follow one of its pods", everyRound: true },
   { policy: invalidReplies, does: "reports servers that send invalid replies", everyRound: true },
   {
     policy: failedCopies,

@@ -13,6 +13,8 @@ export interface Context {
   readonly notices?: readonly Notice[];
   /** the state that one of them has returned; undefined: the group is `ok` so far */
   readonly state?: Plan["state"] | undefined;
+  /** what they have planned */
+  readonly planned?: readonly Action[];
 }
 
 export interface Step {

@@ -4,14 +4,7 @@ import type { ObjectWatch } from "../../kube/watch.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { ADDRESS } from "../../model/timing.ts";
 import type { AddressState } from "../redis/address-owner.ts";
-import { hasEnded } from "./pod-fact.ts";
-
-/**
- * Whether the pod has lost its network sandbox, so that another pod can get its IP address. The pod's status may still
- * show the old address and the phase Running indefinitely (getPodIPs in the kubelet).
- */
-export const hasNoSandbox = ({ status }: Pod): boolean =>
-  status?.conditions?.some((one) => one.type === "PodReadyToStartContainers" && one.status === "False") === true;
+import { hasEnded, hasNoSandbox } from "./pod-fact.ts";
 
 /** Checks in the watch cache whether the given pod still has the address `ip`. */
 export function addressState(

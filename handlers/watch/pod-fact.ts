@@ -70,6 +70,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     graceMs: (pod.metadata?.deletionGracePeriodSeconds ?? pod.spec?.terminationGracePeriodSeconds ?? 30) * 1000,
     ended: hasEnded(pod),
     orphan: false,
+    ...sandboxOf(pod),
     started: [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].some(
       (one) =>
         (one === status || one.name === INJECTED.sentinelContainer) &&
@@ -202,3 +203,12 @@ function pvcNameOf(pod: Pod, container: string | undefined): string | undefined 
   return pod.spec?.volumes?.find((volume) => volume.persistentVolumeClaim !== undefined && mounts.has(volume.name))
     ?.persistentVolumeClaim?.claimName;
 }
+
+/**
+ * Whether the pod has lost its network sandbox, so that another pod can get its IP address. The pod's status may still
+ * show the old address and the phase Running indefinitely (getPodIPs in the kubelet).
+ */
+export const hasNoSandbox = ({ status }: Pod): boolean =>
+  status?.conditions?.some((one) => one.type === "PodReadyToStartContainers" && one.status === "False") === true;
+
+const sandboxOf = (pod: Pod): Pick<PodFact, "hasNoSandbox"> => (hasNoSandbox(pod) ? { hasNoSandbox: true } : {});

@@ -19,7 +19,7 @@ import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/statef
 import { readWorkload } from "../lookups/workloads.ts";
 import type { OutsiderPod } from "../observe/group-links.ts";
 import { firstSelector } from "../service/service-fact.ts";
-import { hasNoSandbox } from "./address-state.ts";
+import { hasNoSandbox } from "./pod-fact.ts";
 import { reachOf } from "./reach.ts";
 import { serverMemory } from "./server-memory.ts";
 

@@ -1,8 +1,9 @@
 /** Advice that sends a command to one server. */
-import type { GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
+import type { Address, GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
 import { REDIS_PORT } from "../names.ts";
 import { MIB } from "../status/pod-remarks.ts";
 import { shell } from "../text/shell.ts";
+import { UNREACHABLE_PORT } from "../workloads/other-controllers.ts";
 import { change, command, look, risky, say, type Wording } from "./advice.ts";
 import { inNamespace } from "./kubectl.ts";
 
@@ -17,6 +18,13 @@ export interface AdvisedServer {
   readonly pod: string;
   /** absent: the pod is a member of the group */
   readonly plain?: PlainAccess;
+}
+
+/** A pod of the group whose client sends a command to another server. */
+interface ClientPod {
+  readonly pod: string;
+  readonly container: string | undefined;
+  readonly isValkey: boolean;
 }
 
 export function serverOf({ group, outsiders }: GroupFacts, pod: string): AdvisedServer {
@@ -60,6 +68,16 @@ export const ON_SERVERS = {
     (old: AdvisedServer) =>
       say`See its clients: ${onServer(old, "client list")}. Remove the password of ${old.pod} until the group has copied the data, which admits everybody and locks out new connections that send one: CONFIG SET requirepass ""`,
   ),
+  followFromOutside: change(
+    (service: string, port: number) =>
+      `Neither happens if it starts with: --replicaof ${service} ${port} --replica-announce-port ${UNREACHABLE_PORT}`,
+  ),
+  // That server may be in any namespace, so the command goes through a pod of the group.
+  freeConvertedServer: change((namespace: string, { pod, container, isValkey }: ClientPod, { ip, port }: Address) => {
+    const choice = container === undefined ? [] : [shell`-c ${container}`];
+    const client = isValkey ? "-- valkey-cli" : "-- redis-cli";
+    return inNamespace(namespace, shell`exec ${pod}`, ...choice, client, shell`-h ${ip} -p ${port} replicaof no one`);
+  }),
   listModules: look((server: AdvisedServer) => onServer(server, "module list")),
   setReplicaBuffer: change((server: AdvisedServer, bytes: number) => {
     const set = onServer(server, `config set client-output-buffer-limit "replica ${Math.floor(bytes / MIB)}mb 0 0"`);

@@ -23,6 +23,8 @@ export const FAILOVER = {
   reportMs: 1000,
   /** How long a failover waits for missing sentinels, or for their replacements, before it does without them or asks a person. */
   missingVotersMs: 15_000,
+  /** How long a person should wait after a forced deletion, which may let the group fail over. More than `missingVotersMs`. */
+  afterDeletionMs: 20_000,
   /** How long a sentinel may take to vote. It first writes the vote to a file, and the disk may be busy. */
   voteMs: 400,
   /** A majority of the sentinels should accept a new master within this time. Measured: 2–9 ms, with an fsync. */

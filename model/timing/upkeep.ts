@@ -44,10 +44,14 @@ export const SENTINELS = {
    */
   deadPeerMs: 5000,
   /**
-   * The time between the resets of two sentinels. By then the first sentinel has found its replicas (by INFO) and its
-   * peers (by hello) again.
+   * The time between two resets of one sentinel, and before a reset that removes a voter. By then a reset sentinel has
+   * found its replicas (by INFO) and its peers (by hello) again.
    */
   resetMs: 3000,
+  /** The longest time for which other resets wait until a sentinel has found its replicas. Redis 6.2 asks every 10 s. */
+  relearnMs: 12_000,
+  /** A replica acknowledges once a second. After more seconds than this, another server may have its address. */
+  lostReplicaLagS: 2,
   /**
    * redis-ha restarts a sentinel to apply a new slot, and waits this long before another restart. The sentinel reads
    * its slot from a downward API volume, which the kubelet updates only at its next sync.

@@ -23,7 +23,15 @@ export interface ForeignReplica {
   readonly who: string;
   /** the pod of the group that it replicates from */
   readonly source: string;
+  /** the address that it announces */
+  readonly address: { readonly ip: string; readonly port: number };
 }
+
+/**
+ * The port that a replica outside the group should announce. No Redis listens there, so no sentinel can reach that replica
+ * to change its master or to promote it.
+ */
+export const UNREACHABLE_PORT = 1;
 
 export interface OtherControllerFacts {
   /** absent: not read, because the group has all its pods */

@@ -118,6 +118,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   HaltedScaledDown: "the newest data is on the volume of a pod that the scaled-down workload does not start",
   ArgoCdOutOfSync: "an Application of Argo CD stays OutOfSync, and redis-ha overrides a field of its manifests",
   ForeignReplica: "a server outside the group replicates from one of its pods",
+  ForeignServerConverted: "a sentinel has made another Redis a replica, because it got the address of a deleted pod",
   MemoryLow: "a server is near the memory limit of its container",
   MaxmemoryReached: "a server is near `maxmemory`, or has refused a write for it",
   MaxclientsReached: "a server is near `maxclients`, or has rejected a connection",

@@ -2,7 +2,7 @@
 
 /** What makes a command risky. A restore that is cancelled brings the former data back. */
 const RISKY_WORDS =
-  /delete pod \S+ --force|start-empty|delete pvc|(?<=annotate .*)\/(?:promote|repair|restore)=(?!cancel)|replicaof |acl deluser|CONFIG SET requirepass/;
+  /delete pod \S+ --force|start-empty|delete pvc|(?<=annotate .*)\/(?:promote|repair|restore)=(?!cancel)|(?<!--)replicaof (?!no one)|acl deluser|CONFIG SET requirepass/;
 
 const COMMAND = /\bkubectl (?:-n|get) |\bredis-ha (?:status|promote|archive|cli|doctor) /g;
 const NAMES_A_LOSS =

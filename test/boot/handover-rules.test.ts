@@ -1,4 +1,5 @@
 /** The handlers, the real preStop hook and the simulator's model of it pass the same cases. The servers are stand-ins. */
+
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
@@ -17,6 +18,7 @@ import { freshMemory } from "../../model/memory.ts";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { listedHasCopy } from "../../model/servers/data-state.ts";
 import { TRANSFER } from "../../model/timing.ts";
+import { UNREACHABLE_PORT } from "../../model/workloads/other-controllers.ts";
 import { HANDOVER_CASES, STEPS_TO_REQUEST } from "../handover-cases.ts";
 import { LISTED_REPLICA_CASES } from "../listed-replica-cases.ts";
 import { expand } from "../scenarios/expand.ts";
@@ -143,4 +145,9 @@ test.for(LISTED_REPLICA_CASES)("the listed replica $line", async ({ line, hasCop
   expect(parseListed(infoFields(info))[0]?.hasCopy).toBe(forHook);
   const printed = await sh(`own() { printf '%s' '${info}'; }; listed_replicas`);
   expect(printed === "" ? undefined : printed.endsWith(" yes")).toBe(forHook);
+});
+
+test("the hook does not wait for a replica outside the group", async () => {
+  const info = `role:master\r\nslave0:ip=10.0.0.9,port=${UNREACHABLE_PORT},state=online,offset=500,lag=0\r\n`;
+  expect(await sh(`own() { printf '%s' '${info}'; }; listed_replicas`)).toBe("");
 });

@@ -2,8 +2,10 @@
  * Tests that a new sentinel derives its ID from its slot and copies the state of its peers. A slot is a number that a
  * new pod takes over from the pod that it replaces.
  */
+
+import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
@@ -262,4 +264,59 @@ describe("a hostile peer", () => {
     expect(await pod.sentinel.log()).toContain("copying the state of the sentinel");
     expect(await conf(pod)).not.toContain(line);
   });
+});
+
+test("a pod discards the files that a backup tool has restored from another pod", async ({ onTestFinished }) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
+  onTestFinished(() => sandbox.close());
+  const [original, copy] = [await sandbox.pod("0"), await sandbox.pod("0")];
+  original.startRedis([]);
+  original.startSentinel();
+  await id(original);
+  await original.up();
+  await original.call("replicaof", "no", "one");
+  await monitor([original], original);
+  await writeFile(join(original.home, "redis/repaired"), "");
+  original.kill();
+  await Promise.all([original.redis.ended, original.sentinel.ended]);
+  for (const folder of ["sentinel", "redis"]) await cp(join(original.home, folder), join(copy.home, folder), { recursive: true });
+
+  for (const pod of [copy, original]) {
+    pod.startRedis([]);
+    pod.startSentinel();
+    await id(pod);
+    await pod.up();
+  }
+  expect(await copy.callSentinel("sentinel", "master", GROUP)).toEqual([expect.stringContaining("No such master")]);
+  expect(await copy.sentinel.log()).toContain("because another pod has written them");
+  expect(await readdir(join(copy.home, "redis"))).not.toContain("repaired");
+  // The same files are good for the pod that has written them.
+  expect(await original.monitored()).toMatchObject({ ip: original.ip });
+  expect(await readdir(join(original.home, "redis"))).toContain("repaired");
+});
+
+test("a pod without a password does not follow a plain Redis at the address of its former master", async ({ onTestFinished }) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "dash", "");
+  onTestFinished(() => sandbox.close());
+  const [master, pod] = [await sandbox.pod("0"), await sandbox.pod("1")];
+  master.startRedis([]);
+  pod.startSentinel();
+  await id(pod);
+  await master.up();
+  await master.call("replicaof", "no", "one");
+  await pod.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "1");
+  pod.startRedis([]);
+  expect(await pod.up()).toContain(`slave ${master.ip} 6379`);
+
+  for (const { redis } of [pod, master]) redis.kill();
+  await Promise.all([pod.redis.ended, master.redis.ended]);
+  const stranger = spawn(sandbox.binary.server, ["--bind", master.ip, "--save", "", "--protected-mode", "no"], {
+    stdio: "ignore",
+  });
+  onTestFinished(() => void stranger.kill("SIGKILL"));
+  await until("the plain Redis", async () => (await master.role()) === "master");
+  await until("the sentinel's link", async () => (await pod.monitored()).flags === "master");
+  pod.startRedis([]);
+  expect(await pod.up()).toContain(`slave ${pod.ip} 6378`);
+  expect(await pod.redis.log()).toContain("is a plain Redis");
 });

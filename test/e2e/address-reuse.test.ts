@@ -7,13 +7,11 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { INJECTED, masterName, SENTINEL_PORT } from "../../model/names.ts";
-import { addressInUse, giveNext } from "../../scripts/cluster/cluster.ts";
-import { ClientFailed } from "../../scripts/driver/client-pod.ts";
 import { Group, WHOLE_MS } from "../../scripts/driver/group.ts";
-import { EXAMPLES, type K8s, signal } from "../../scripts/driver/k8s.ts";
+import { EXAMPLES, type K8s } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { countOf, seed } from "./lib/data.ts";
+import { allowResets, passOnAddress, podsThatList } from "./lib/freed-address.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { type Space, test } from "./lib/scenario.ts";
 
@@ -56,34 +54,6 @@ class OtherNamespaceGroup extends Group {
   }
 }
 
-async function freed(address: string, cluster: string, node: string): Promise<void> {
-  await waitUntil(`${address} to be free`, 45_000, async () => {
-    if (addressInUse(address, { name: cluster, node })) throw new Error("in use");
-  });
-}
-
-const clusterOf = ({ where }: K8s): string => {
-  if (!("cluster" in where)) throw new Error("addresses can be chosen only in a cluster of the cluster tool");
-  return where.cluster;
-};
-
-/** Returns the names of the pods whose sentinel has this address in SENTINEL REPLICAS. */
-async function podsThatList(group: Group, address: string): Promise<string[]> {
-  const command = ["SENTINEL", "REPLICAS", masterName(group.namespace, group.cluster)];
-  const asked = (await group.pods()).map(async ({ metadata, status }) => {
-    try {
-      const [answer] = await group.client.commands(await group.at(status?.podIP ?? "", SENTINEL_PORT), [command]);
-      const replicas: unknown[] = answer !== undefined && "reply" in answer && Array.isArray(answer.reply) ? answer.reply : [];
-      const knows = replicas.some((replica) => Array.isArray(replica) && replica.includes(address));
-      return knows ? [metadata?.name ?? ""] : [];
-    } catch (error) {
-      if (error instanceof ClientFailed) return [];
-      throw error;
-    }
-  });
-  return (await Promise.all(asked)).flat();
-}
-
 /**
  * Deletes a group's master, and gives its IP address to the pod of a second group. Checks that both keep their data.
  * @param start creates the second group on the given node
@@ -94,25 +64,10 @@ async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) =
   const { master } = await waitUntil("a whole group", WHOLE_MS, async () => await first.whole(EXPECTED));
   await seed(first, "first", KEYS, "1", EXPECTED.replicas);
   const pod = await k8s.kube.get<Pod>(PATH.pods(space.namespace, master));
-  const [address, node] = [pod.status?.podIP ?? "", pod.spec?.nodeName ?? ""];
-
-  const old = (await first.pods()).map(({ metadata }) => metadata?.name ?? "");
-  await k8s.kubectl(["-n", space.namespace, "delete", "pod", master, "--wait=false"]);
-  const { name: successor } = await waitUntil("another master", 30_000, async () => {
-    const found = await first.master();
-    if (found.name === master) throw new Error(`it is ${master}`);
-    return found;
-  });
-  // Freeze one sentinel, so that the other sentinels keep the old address. The handlers would remove that address with
-  // SENTINEL RESET, but they send the command only while all sentinels answer.
-  const stopped = old.find((name) => name !== master && name !== successor) ?? "";
-  await signal(k8s, space.namespace, stopped, INJECTED.sentinelContainer, "SIGSTOP");
-  await freed(address, clusterOf(k8s), node);
-  await waitUntil("the first group's pods to have their addresses", 30_000, async () => {
-    const addresses = (await first.pods()).map(({ status }) => status?.podIP).filter((ip) => ip !== undefined);
-    expect(addresses, "else the dead master's successor would take this one").toHaveLength(old.length);
-  });
-  giveNext(address, { name: clusterOf(k8s), node });
+  // One sentinel must keep the old address, which the handlers would remove with SENTINEL RESET.
+  const stubborn = (await first.pods()).find(({ metadata }) => metadata?.name !== master) ?? {};
+  await allowResets(first, stubborn, false);
+  const { address, node } = await passOnAddress(k8s, first, pod);
   const second = await start(node);
   await waitUntil("the new pod", 30_000, async () => await second.whole(ALONE));
   expect((await second.master()).ip, "the address was reused").toBe(address);
@@ -135,8 +90,8 @@ async function checkAddressReuse(k8s: K8s, space: Space, start: (node: string) =
     if (performance.now() < until) throw new Error("watching");
   });
   expect([...disturbed], "the new pod stays a master without replicas").toEqual([]);
-  expect(await podsThatList(first, address), "it was remembered all the time").toEqual(expect.arrayContaining(listing));
-  await signal(k8s, space.namespace, stopped, INJECTED.sentinelContainer, "SIGKILL");
+  expect(await podsThatList(first, address), "it was remembered all the time").toContain(stubborn.metadata?.name);
+  await allowResets(first, stubborn, true);
   await waitUntil("the first group to be whole", WHOLE_MS, async () => await first.whole(EXPECTED));
   await second.whole(ALONE);
   for (const [group, own, foreign] of [

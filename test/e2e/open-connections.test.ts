@@ -198,7 +198,7 @@ test("a master that was stopped, and one that was cut off with its clients: demo
   // The resumed server still accepts the writes in its socket buffers. These writes are lost, and an Event says so.
   const lost = await waitForEvent(k8s, space.namespace, "Service", "cache-master", REASON.WritesLost);
   say(lost.message);
-  expect(lost.message).toMatch(new RegExp(`^lost \\d+ (bytes|kB) of writes taken by ${stopped.name} between .* and `));
+  expect(lost.message).toMatch(new RegExp(`^lost up to \\d+ (bytes|kB) of writes taken by ${stopped.name} until `));
   expect((await verdict(group)).missing).toBeLessThanOrEqual(STOPPED_LOST);
 
   // Next, cut off the node that runs the master and one client from the rest of the cluster.

@@ -108,7 +108,7 @@ replicas that answer and are being deleted do not count:
       service: { selects: a, record: a epoch 7 }
       plan: [configure a min-replicas-to-write=0]
     - redis: { a: master 1000 min=0, b: refused known, c: refused known }
-      plan: []
+      plan: ["forget at a: 10.0.0.2 10.0.0.3"]
 
 in a group of five the master needs two replicas:
   about: a master that is cut off with one replica is a minority, and the other three can elect another master (docs/design/partitions.md)

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { decide } from "../../handlers/policies/decide.ts";
 import { findMaster } from "../../handlers/policies/find-master.ts";
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
-import type { Action, Plan } from "../../model/plan.ts";
+import type { Action, ForgetAction, Plan } from "../../model/plan.ts";
 import { facts, memory } from "./arbitrary.ts";
 import { besideOthers, memoryOfOthers } from "./other-applications.ts";
 
@@ -151,6 +151,7 @@ describe("no facts lead to an action", () => {
         for (const ip of action.deadEntries) {
           expect(listed).toContain(ip);
           const living = given.members.filter(({ pod }) => pod.ip === ip && !pod.ended);
+          if (losesNoVote(action) && living.every(mayHaveLeft)) continue;
           // One exception: if a running sentinel has a new run ID, the stale entry with its old ID may be removed.
           const former = action.monitored.sentinels.some(
             (peer) => peer.ip === ip && living.some(({ sentinel }) => sentinel?.state === "up" && peer.runId !== sentinel.myId),
@@ -161,6 +162,21 @@ describe("no facts lead to an action", () => {
     });
   });
 });
+
+/** Whether the reset sentinel is told of each peer's address again. */
+function losesNoVote({ monitored, peers, silentPeers, member }: ForgetAction): boolean {
+  const told = [member.pod.ip, ...peers.map(({ pod }) => pod.ip), ...silentPeers.map(({ ip }) => ip)];
+  const ids = peers.map(({ sentinel }) => (sentinel?.state === "up" ? sentinel.myId : undefined));
+  return monitored.sentinels.every(({ ip, port, runId }) => port === 0 || told.includes(ip) || ids.includes(runId));
+}
+
+/** Whether there is a sign that the pod's Redis has left its address for good. Silence is none. */
+function mayHaveLeft({ pod, redis }: MemberFact): boolean {
+  const isOtherServer = redis?.state === "up" && redis.report !== undefined && redis.report.podUid !== pod.uid;
+  return (
+    pod.orphan || pod.nodeLost === "gone" || isOtherServer || (redis?.state === "refused" && (pod.terminating || !pod.started))
+  );
+}
 
 test("the arbitrary facts lead to most kinds of actions", () => {
   const seen = new Set<string>();

@@ -34,7 +34,7 @@ all pods are deleted:
       archivers: { c: records=streaming }
       plan: [order a record]
     - { archivers: { a: records=waiting }, plan: [] }
-    - { redis: { b: refused, c: refused }, archivers: { b: null, c: null }, plan: [] }
+    - { redis: { b: refused, c: refused }, archivers: { b: null, c: null }, plan: ["forget at a: 10.0.0.2 10.0.0.3"] }
 
 a master that needs no replica records while none can:
   about: it takes writes alone, and has no count of replicas that the archiver could falsify

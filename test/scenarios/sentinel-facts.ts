@@ -37,6 +37,9 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
   const others = group.sentinels.filter((one) => one.name !== pod.name && (knows?.includes(one.name) ?? true));
   const awaitsVotes = words.has("awaits-votes");
   const runsFailover = words.has("electing") || awaitsVotes;
+  const stranger = words.text("stranger");
+  const converted = words.has("converted") ? { awaitedMaster: address.ip } : {};
+  const finds = (name: string): boolean => name !== kind && !words.has("no-replicas");
   const master: Monitored = {
     address,
     configEpoch: Number(epoch),
@@ -53,11 +56,12 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
       ...deadEntries.map((ip) => ({ runId: `id-${ip}`, ip, port: SENTINEL_PORT, flags: ["s_down"] })),
     ],
     replicas: [
-      ...group.redis.filter(({ name, ip }) => name !== kind && ip !== undefined).map((one) => peer(one, 6379, `run-${one.name}`)),
+      ...group.redis.filter(({ name, ip }) => finds(name) && ip !== undefined).map((one) => peer(one, 6379, `run-${one.name}`)),
       ...(words.text("dead-replicas") ?? "")
         .split(",")
         .filter((ip) => ip !== "")
         .map((ip) => ({ runId: "", ip, port: 6379, flags: ["s_down"] })),
+      ...(stranger === undefined ? [] : [{ runId: "run-stranger", ip: stranger, port: 6379, flags: [], ...converted }]),
     ],
   };
   return { ...up, master };

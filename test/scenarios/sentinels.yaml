@@ -181,7 +181,7 @@ one sentinel at a time forgets dead peers:
   about: a failover must be possible at every moment
   rounds:
     - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
-      sentinels: { a: a 7 dead-peers=10.0.0.20, b: a 7 dead-peers=10.0.0.20, c: a 7 dead-replicas=10.0.0.21 }
+      sentinels: { a: a 7 dead-peers=10.0.0.20, b: a 7 dead-peers=10.0.0.20, c: a 7 dead-peers=10.0.0.21 }
       service: { selects: a, record: a epoch 7 }
       plan: []
     - at: 5s

@@ -5,7 +5,7 @@ a pod that has never started has no vote:
       pods: { d: pending }
       sentinels: { a: "a 7 knows=b,c quorum=2", b: "a 7 knows=a,c quorum=2", c: "a 7 knows=a,b quorum=2", d: refused }
       service: { selects: a, record: a epoch 7 }
-      plan: []
+      plan: ["forget at a: 10.0.0.4"]
     - at: 2s
       when: the node of a and d is lost
       redis: { a: timeout, d: timeout }
@@ -24,14 +24,24 @@ a sentinel that is cut off keeps its vote:
       pods: { d: pending }
       sentinels: { b: a 7 quorum=2 s_down }
       plan: []
-      because: ["votes of 3 sentinels, and only 2", delete pod a --force, delete pod d --force]
-      withholds: [promote=b]
+      because: ["votes of 3 sentinels, and only 2", delete pod a --force, delete pod d --force, "--force. Only after that, and if the group has no master 20 s later"]
     - at: 25s
       when: the master is proven dead
       redis: { a: refused for=5s }
       sentinels: { a: refused }
       plan: []
       because: [delete pod d --force, promote=b]
+
+a pod that cannot start does not inherit the vote at its address:
+  about: the sentinel lists the former pods a and c, whose addresses the new ones have got
+  rounds:
+    - redis: { a: refused, b: replica a 1000 down=1s, c: refused }
+      pods: { a: pending, c: pending }
+      sentinels: { a: refused, b: a 7, c: refused }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 15s
+      plan: ["promote b for failover after a: votes 1 epoch 8 others none told b"]
 
 the other voters were deleted:
   rounds:
@@ -107,8 +117,7 @@ too few sentinels are left to declare the master down, and the only replica is s
       plan: []
     - at: 15s
       plan: []
-      because: [delete pod a --force]
-      withholds: [promote=b]
+      because: ["delete pod a --force. Only after that, and if the group has no master 20 s later", promote=b]
     - at: 20s
       when: the user has deleted the master's pod
       redis: { a: null }

@@ -115,7 +115,7 @@ export class Availability {
     return reached.length * 2 > Math.max(ran.length, ...known);
   }
 
-  /** Does what the leader prints. If it offers both deletions and a promotion, each must work, so chance decides. */
+  /** Does what the leader prints. If it offers deletions and a promotion as alternatives, each must work, so chance decides. */
   #followCommand(outage: string): void {
     const { world, leader, all, pods } = this.#group;
     const server = pods.find(({ redis }) => this.#reaches(redis?.proc));
@@ -125,12 +125,22 @@ export class Availability {
     const deleted = all.filter(({ name }) => printed.includes(`delete pod ${name} --force`));
     const promoted = new RegExp(`${REQUEST.promote}=([\\w-]+)`).exec(printed)?.[1]?.replace("POD", server.name);
     this.#followedAt = world.now;
-    if (promoted !== undefined && (deleted.length === 0 || world.random.chance(0.5))) {
-      world.log("USER", `promotes ${promoted}`);
-      this.chosenByUser = promoted;
-      new ServiceFaults(this.#group, () => undefined).annotate(REQUEST.promote, promoted);
-    } else if (deleted.length > 0) for (const pod of deleted) this.#deleteByForce(pod);
+    const waitS = /if the group has no master (\d+) s later/.exec(printed)?.[1];
+    if (promoted !== undefined && waitS !== undefined) {
+      for (const pod of deleted) this.#deleteByForce(pod);
+      const followedAt = world.now;
+      world.schedule(Number(waitS) * 1000, () => {
+        if (this.#followedAt === followedAt && world.now < this.#endsAt) this.#promote(promoted);
+      });
+    } else if (promoted !== undefined && (deleted.length === 0 || world.random.chance(0.5))) this.#promote(promoted);
+    else if (deleted.length > 0) for (const pod of deleted) this.#deleteByForce(pod);
     else this.#broken(`${outage}, and no command is printed: ${printed}`);
+  }
+
+  #promote(pod: string): void {
+    this.#group.world.log("USER", `promotes ${pod}`);
+    this.chosenByUser = pod;
+    new ServiceFaults(this.#group, () => undefined).annotate(REQUEST.promote, pod);
   }
 
   #deleteByForce(pod: SimPod): void {

@@ -16,6 +16,7 @@ import { startOtherGroup } from "./cluster/other-group.ts";
 import type { SimPod } from "./cluster/pod.ts";
 import { CLUSTER } from "./cluster/pod-object.ts";
 import { PASSWORD, type PodState, type PodWorld } from "./cluster/pod-world.ts";
+import { Strangers } from "./cluster/strangers.ts";
 import { Workload } from "./cluster/workload.ts";
 import { type Fault, isPlanned } from "./fault.ts";
 import { HandlerReplica } from "./handlers.ts";
@@ -53,6 +54,7 @@ export class SimGroup {
   /** set if the workload can leave the group */
   readonly membership: Membership | undefined;
   readonly neighbour: Neighbour | undefined;
+  readonly strangers: Strangers | undefined;
   readonly servers: RedisServer[] = [];
   /** called for every server that starts, so that a fault can be triggered by a command to that server */
   onServer: (server: RedisServer) => void = () => undefined;
@@ -69,7 +71,7 @@ export class SimGroup {
   hadNoTime: (server: RedisServer, pod: PodState) => boolean = () => false;
   #password = PASSWORD;
 
-  constructor(world: World, { shape, faults, early = [] }: Plan) {
+  constructor(world: World, { seed, shape, faults, early = [] }: Plan) {
     this.world = world;
     this.shape = shape;
     this.size = shape.plain === true ? shape.size : undefined;
@@ -111,6 +113,7 @@ export class SimGroup {
     const planned =
       shape.plain === true ? [...early, ...faults].every(({ kind }) => harmless.has(kind)) : faults.every(isPlanned);
     const orderly = new Set<RedisServer>();
+    this.strangers = shape.plainStrangers && new Strangers(this, shape.plainStrangers, seed);
     let addresses = 0;
     const releasedAddresses: string[] = [];
     const shared: PodWorld = {
@@ -119,10 +122,11 @@ export class SimGroup {
       api: this.api,
       store: this.store,
       settings: podSettings(shape, SERVICE),
-      password: () => this.password,
+      password: () => (shape.open === true ? undefined : this.password),
       size: () => this.size,
       outOfMemory: (server, pod) => this.onOutOfMemory(server, pod),
-      leaveAddress: (ip) => {
+      leaveAddress: (ip, host) => {
+        this.strangers?.take(ip, host);
         releasedAddresses.push(ip);
         if (shape.strangers === true) startOtherGroup(world, this.network, ip);
       },

@@ -295,7 +295,7 @@ export class Laws {
    * repair a changed selector within ASTRAY_MS. FENCED: see `#fenced`.
    */
   #look(): void {
-    const { world, running } = this.#group;
+    const { world, running, strangers } = this.#group;
     for (const server of running) {
       const mayLast = !this.#handlersAlwaysRun && server.pausedUntil - server.proc.wallMs > TRANSFER.holdMs / 2;
       if (!server.paused || server.proc.frozen || mayLast) this.#pausedSince.delete(server);
@@ -308,6 +308,7 @@ export class Laws {
     this.#staysPaused();
     this.#elections.look();
     this.data.look();
+    if (strangers?.breach !== undefined) this.#broken("STRANGER", strangers.breach);
     if (this.#survivesNodes) this.#whole();
     if (this.#handlersAlwaysRun && this.#astraySince !== undefined && world.now - this.#astraySince > ASTRAY_MS)
       this.#broken("ROUTED", `the master Service has selected no pod for ${ASTRAY_MS / 1000} s`);

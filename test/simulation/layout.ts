@@ -30,9 +30,11 @@ export function podSettings(shape: Shape, service: string): PodSettings {
     limitMiB: shape.size?.memory?.limitMiB,
     diskMs: shape.diskMs ?? 0,
     hasWorkers: shape.workers === true,
+    reportsLostSandbox: shape.plainStrangers !== undefined,
     annotations: {
       ...(shape.archive === true ? { [ANNOTATION.archive]: "s3://backups/cache" } : {}),
       ...(shape.replicated === true ? { [ANNOTATION.durability]: "replicated" } : {}),
+      ...(shape.open === true ? { [ANNOTATION.auth]: "none" } : {}),
       [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
       [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
       [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",

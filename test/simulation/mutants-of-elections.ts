@@ -20,6 +20,18 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     changes: [change("model/members.ts", "started && slot !== undefined", "slot !== undefined")],
   },
   {
+    name: "the sentinels keep the address of a deleted pod",
+    law: "no stranger loses a key",
+    plan: "stranger-gets-address-while-sentinel-hangs.json",
+    changes: [
+      change(
+        "handlers/policies/sentinels/freed-addresses.ts",
+        "if (link === undefined) return true;",
+        "if (link === undefined) return false;",
+      ),
+    ],
+  },
+  {
     name: "a server that is cut off keeps its priority",
     law: "a server without the last master's history is not elected",
     needs: "guard",

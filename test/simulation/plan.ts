@@ -44,8 +44,18 @@ export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
   const drawn = { ...(drawLasting(seed) ?? drawRefused(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
   const stop = drawStop(seed, drawn.shape);
-  const plan = { ...drawn, ...(stop && { stop }) };
+  const plan = withStrangers({ ...drawn, ...(stop && { stop }) });
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
+}
+
+/** In one of five runs that do not use freed addresses otherwise, plain Redis servers get them. */
+function withStrangers(plan: Plan): Plan {
+  const random = new Random(plan.seed, 118);
+  const { reuse, strangers, plain } = plan.shape;
+  if (reuse === true || strangers === true || !random.chance(1 / 5)) return plan;
+  const needsPassword = plain === true || plan.faults.some(({ kind }) => kind === "change password");
+  const open = random.chance(2 / 3) && !needsPassword;
+  return { ...plan, shape: { ...plan.shape, plainStrangers: random.pick(["at once", "at once", "later"] as const), open } };
 }
 
 /** One run in twenty loses its master in a half-finished state. */

@@ -197,7 +197,8 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const isHalted = (): boolean => group.halted !== undefined;
   // A hand-over may have begun since the last check of health. Its old master is still a master, but lacks the newest writes.
   const hasOneMaster = (): boolean => group.running.filter(({ isMaster }) => isMaster).length === 1;
-  await world.run(mended + convergeMs, () => bad() || (watch.wellMs >= CALM_MS && hasOneMaster()));
+  const isCalm = (): boolean => watch.wellMs >= CALM_MS && hasOneMaster() && group.strangers?.areInDanger !== true;
+  await world.run(mended + convergeMs, () => bad() || isCalm());
   convergedMs = world.now - watch.wellMs - mended;
   const late = urgent();
   if (late !== undefined) return late;
@@ -209,6 +210,7 @@ export async function simulate(plan: Plan, withLog = false): Promise<Verdict> {
   const master = group.running.find(({ isMaster }) => isMaster);
   if (master === undefined) return verdict("INV3", "no master");
   const written = new Map(group.writers.flatMap(({ acknowledged }) => [...acknowledged]));
+  for (const write of group.strangers?.misdirected ?? []) written.delete(write);
   const all = group.ledger.noticeable(written, master.head);
   const { lost, passedOver, wrong } = group.ledger.judge(all, master.head);
   world.log("GROUP", `is well again; ${written.size} writes acknowledged, ${lost} lost`);

@@ -25,6 +25,10 @@ export interface Shape {
   readonly plain?: boolean;
   /** pods of another group reuse the IP addresses of this group's terminated pods; default: false */
   readonly strangers?: boolean;
+  /** when a plain Redis without a password gets the address of an ended pod; default: never */
+  readonly plainStrangers?: "at once" | "later";
+  /** the group has no password; default: false */
+  readonly open?: boolean;
   /** a second group shares the handlers, the nodes and the addresses; default: false */
   readonly neighbour?: boolean;
   /** pods that have both a Redis and a sentinel run the guard; default: false */

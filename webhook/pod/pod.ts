@@ -6,7 +6,6 @@
 import { parseSettings } from "../../model/settings/settings.ts";
 import { asObject, asString, at, field, stringMap } from "../json.ts";
 import { checkArchiver } from "./archiver-container.ts";
-import { injectEvictableVolumes } from "./autoscaler.ts";
 import { checkPod } from "./check.ts";
 import { checkExporter } from "./exporter-container.ts";
 import { injectHostname } from "./hostname.ts";
@@ -20,6 +19,7 @@ import { type Operation, Patch } from "./patch.ts";
 import { injectClaim, injectOrdinalClaim, originalClaimOf } from "./pool.ts";
 import { injectPreStop, injectProbes, injectReadinessGate } from "./probes.ts";
 import { injectRedis } from "./redis-container.ts";
+import { injectScratchLists } from "./scratch-volumes.ts";
 import { injectSentinelRole } from "./sentinel-container.ts";
 import { chooseContainer } from "./server-container.ts";
 import { injectSpread } from "./spread.ts";
@@ -95,7 +95,7 @@ function inject(view: PodView, warnings: string[]): readonly Operation[] {
   }
   removeStaleSecrets(view, patch);
   injectOptionalContainers(view, patch, warnings);
-  injectEvictableVolumes(view, patch);
+  injectScratchLists(view, patch);
   return patch.operations;
 }
 

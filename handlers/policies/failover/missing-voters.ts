@@ -70,8 +70,14 @@ function waysToMaster(facts: GroupFacts, lost: Address, best: RedisMember): stri
   const promotion = `${toPreview(facts, name)}. To give up the writes that ${name} lacks: ${toChoose(facts, name)}`;
   const deletions = silent.map((pod) => ADVICE.forceDeletePod(facts.group.namespace, pod).text);
   // A master that is only cut off may still take writes, so a promotion could make a second one.
-  if (master !== undefined && silent.includes(master.pod.name)) return deletions;
+  const mayMasterRun = master !== undefined && silent.includes(master.pod.name);
   // Silent pods count for min-replicas-to-write until they are deleted.
   const wouldTakeWrites = silent.length === 0 || redisUp(facts).length > minReplicasOf(best.redis);
-  return wouldTakeWrites ? [...deletions, promotion] : deletions;
+  if (wouldTakeWrites && !mayMasterRun) return [...deletions, promotion];
+  // The votes may still be missing after the deletions, for example if the new pods cannot start.
+  return [
+    ...deletions,
+    `Only after that, and if the group has no master ${FAILOVER.afterDeletionMs / 1000} s later, choose one`,
+    promotion,
+  ];
 }

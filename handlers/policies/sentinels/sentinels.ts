@@ -7,10 +7,10 @@
 import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, SentinelUp } from "../../../model/facts.ts";
 import {
   livingMajority,
+  type MonitoringMember,
   majority,
   monitoring,
   nameOf,
-  redisUp,
   sameAddress,
   sentinelElecting,
   sentinelMembers,
@@ -27,6 +27,7 @@ import { GUARD, SENTINELS } from "../../../model/timing.ts";
 import { quorumFor, wantedSettings } from "../../model/sentinel-settings.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { awaitedBeforeVoting, idleSentinels, mayOutvote } from "./new-voters.ts";
+import { knowsReplicas, lastResetAt, resetOf, withResets } from "./resets.ts";
 import { sentinelIdOf } from "./sentinel-identity.ts";
 
 /** Gives each new sentinel the lowest slot that no living pod has. */
@@ -260,13 +261,12 @@ const MAX_DEAD = 500;
 
 interface DeadEntry {
   readonly key: string;
-  readonly member: MemberFact;
-  readonly monitored: Monitored;
+  readonly listedBy: MonitoringMember;
   readonly peer: PeerSeen;
 }
 
 /**
- * Returns the peers and replicas that a sentinel still lists although they are gone. Either no living pod has the
+ * Returns the peers that a sentinel still lists although they are gone. Either no living pod has the
  * address, or the sentinel at that address has a new identity.
  */
 export function deadEntries(facts: GroupFacts): DeadEntry[] {
@@ -275,11 +275,10 @@ export function deadEntries(facts: GroupFacts): DeadEntry[] {
   const living = new Set(facts.members.filter((member) => !member.pod.ended && hasRun(member)).map(({ pod }) => pod.ip));
   const identities = new Map(sentinelsUp(facts).map(({ member, sentinel }) => [member.pod.ip, sentinel.myId]));
   const former = ({ ip, runId }: PeerSeen): boolean => runId !== "" && identities.has(ip) && identities.get(ip) !== runId;
-  return monitoring(facts).flatMap(({ member, sentinel, master }) =>
-    [
-      ...master.sentinels.filter((peer) => !living.has(peer.ip) || former(peer)),
-      ...master.replicas.filter((peer) => !living.has(peer.ip)),
-    ].map((peer) => ({ key: `${sentinel.myId} ${peer.runId || "-"} ${peer.ip}`, member, monitored: master, peer })),
+  return monitoring(facts).flatMap((listedBy) =>
+    listedBy.master.sentinels
+      .filter((peer) => !living.has(peer.ip) || former(peer))
+      .map((peer) => ({ key: `${listedBy.sentinel.myId} ${peer.runId || "-"} ${peer.ip}`, listedBy, peer })),
   );
 }
 
@@ -294,23 +293,21 @@ export const forget: Policy = (context): Step => {
   const deadSince = new Map(dead.map(({ key }) => [key, memory.deadSince.get(key) ?? facts.at]));
   const remember = { memory: { deadSince } };
   if (found.kind !== "confirmed" || !facts.leading || !sentinelsAgree(context)) return { actions: [], ...remember };
-  if (facts.at - memory.sentinelResetAt < SENTINELS.resetMs) return { actions: [], ...remember };
+  if (facts.at - lastResetAt(memory) < SENTINELS.resetMs) return { actions: [], ...remember };
   const old = dead.filter(({ key }) => facts.at - (deadSince.get(key) ?? facts.at) >= SENTINELS.deadPeerMs);
   const first = old[0];
   if (first === undefined) return { actions: [], ...remember };
-  const entries = old.filter(({ member }) => member === first.member);
-  const ips = entries.map(({ peer }) => peer.ip);
-  const watching = monitoring(facts).map(({ member }) => member);
-  const peers = sentinelMembers(facts).filter((one) => one !== first.member && watching.includes(one));
+  const { member } = first.listedBy;
+  const ips = old.filter(({ listedBy }) => listedBy.member === member).map(({ peer }) => peer.ip);
   return {
-    actions: [{ kind: "forget", member: first.member, deadEntries: ips, monitored: first.monitored, peers }],
+    actions: [resetOf(facts, first.listedBy, ips)],
     notices: [
       {
         reason: REASON.SentinelGhostForgotten,
-        message: `redis-ha resets sentinel ${first.member.pod.name}, which lists sentinels or replicas that no longer exist: ${listed([...new Set(ips)])}`,
+        message: `redis-ha resets sentinel ${member.pod.name}, which lists sentinels that no longer exist: ${listed([...new Set(ips)])}`,
       },
     ],
-    memory: { deadSince, sentinelResetAt: facts.at },
+    memory: { deadSince, ...withResets(facts, memory, [member]) },
   };
 };
 
@@ -321,14 +318,7 @@ function sentinelsAgree({ facts, found }: Context): boolean {
     ({ master }) =>
       sameAddress(master.address, found.address) && !master.flags.some((flag) => flag === "s_down" || flag === "o_down"),
   );
-  // Check that every sentinel knows all replicas, because it needs them to fail over. After a reset, a sentinel learns
-  // them from the master's next INFO: up to 1 s later, or 10 s with Redis 6.2.
-  const replicas = redisUp(facts).filter(
-    ({ member, redis }) => member !== found.member && redis.role === "replica" && redis.linkUp,
-  );
-  const knowAllReplicas = watching.every(({ master }) =>
-    replicas.every(({ member }) => master.replicas.some((peer) => peer.ip === member.pod.ip && peer.port === member.pod.port)),
-  );
+  const knowAllReplicas = watching.every(({ master }) => knowsReplicas(facts, master));
   // Ignore sentinels that have never started, so that a Pending pod cannot delay the removal of dead peers for hours.
   // The removal is urgent: sentinels send the group's password to any pod that reuses a dead peer's address.
   const present = sentinelsThatRan(facts).filter(({ pod }) => pod.started);

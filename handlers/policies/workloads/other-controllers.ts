@@ -1,4 +1,4 @@
-/** Reports what other programs do to the group: they scale it down, replicate from it, or sync it in vain. Undoes nothing. */
+/** Reports what other programs do to the group: they scale it down, or sync it in vain. Undoes nothing. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../../model/advice/kubectl.ts";
@@ -14,7 +14,7 @@ import { toChoose } from "../failover/promote-on-request.ts";
 import { NOTHING, type Policy } from "../policy.ts";
 
 export const otherControllers: Policy = ({ facts }) => {
-  const notices = [scaledDown(facts), foreignReplica(facts), outOfSync(facts)].flatMap((notice) => notice ?? []);
+  const notices = [scaledDown(facts), outOfSync(facts)].flatMap((notice) => notice ?? []);
   return notices.length === 0 ? NOTHING : { actions: [], notices };
 };
 
@@ -52,14 +52,4 @@ function outOfSync({ argoDrift }: GroupFacts): Notice | undefined {
     `Argo CD's Application ${application.name} stays OutOfSync after each sync. redis-ha has to override ${listed(fields)}, ` +
     "and by default Argo CD counts that as a difference";
   return { reason: REASON.ArgoCdOutOfSync, message: withHelp(cause, ADVICE.compareWithWebhooks(application).text) };
-}
-
-function foreignReplica({ foreignReplicas = [], masterService, settings }: GroupFacts): Notice | undefined {
-  if (foreignReplicas.length === 0 || masterService === undefined) return undefined;
-  const each = [...new Set(foreignReplicas.map(({ who, source }) => `${who} replicates from pod ${source}`))].sort();
-  const message =
-    `${listed(each)}, but is not in the group. In a failover redis-ha neither promotes it nor gives it the new master, so its data can become stale. ` +
-    "Sentinel may promote it, and the master Service cannot lead there. " +
-    `Neither happens if it runs with: --replicaof ${masterService.name} ${settings.port} --replica-priority 0`;
-  return { reason: REASON.ForeignReplica, message };
 }

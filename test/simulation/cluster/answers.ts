@@ -3,7 +3,7 @@
  * the comments are functions of docker/boot/lib.sh.
  */
 import { flatFields, infoFields } from "../../../handlers/observe/replies.ts";
-import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { BOOT_REPORT_PARAMETER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { SENTINELS } from "../../../model/timing.ts";
 import { ask } from "../servers/server.ts";
@@ -112,6 +112,14 @@ export async function roleOf(asker: Asker, ip: string): Promise<readonly string[
   const replies = await call(asker, ip, REDIS_PORT, [["ROLE"]]);
   const role = replies?.[0];
   return Array.isArray(role) ? role.slice(0, 4).map(String) : [];
+}
+
+/** Models is_group_master in lib.sh. */
+export async function isGroupMaster(asker: Asker, ip: string): Promise<boolean> {
+  if ((await roleOf(asker, ip))[0] !== "master") return false;
+  if (asker.password !== undefined) return true;
+  const replies = await call(asker, ip, REDIS_PORT, [["CONFIG", "GET", BOOT_REPORT_PARAMETER]]);
+  return String(replies?.[0]).includes("redis-ha uid=");
 }
 
 export async function infoValue(asker: Asker, ip: string, key: string): Promise<string | undefined> {

@@ -19,6 +19,7 @@ import {
   hasCaughtUp,
   hasKeys,
   hasResigned,
+  isGroupMaster,
   isReached,
   replicasOf,
   roleOf,
@@ -59,7 +60,7 @@ const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {
   const answers = await askSentinels(pod, pod.sentinels());
   const best = bestAnswer(answers);
-  const isMaster = best !== undefined && best.ip !== pod.ip && (await roleOf(pod, best.ip))[0] === "master";
+  const isMaster = best !== undefined && best.ip !== pod.ip && (await isGroupMaster(pod, best.ip));
   if (isMaster && isReached(answers, best.ip, otherSentinels(pod))) return { ip: best.ip, port: REDIS_PORT };
   return { ip: PLACEHOLDER.host, port: PLACEHOLDER.port };
 }
@@ -201,7 +202,7 @@ export class Watcher {
   async #attach(named: string): Promise<void> {
     const pod = this.#pod;
     if (this.#timeObservation(`named ${named}`) < 3000 || !this.#majority) return;
-    if ((await roleOf(pod, named))[0] !== "master" || !isReached(this.#answers, named, otherSentinels(pod))) return;
+    if (!(await isGroupMaster(pod, named)) || !isReached(this.#answers, named, otherSentinels(pod))) return;
     pod.log(`attaching to ${named}`);
     await call(pod, pod.ip, REDIS_PORT, [["REPLICAOF", named, String(REDIS_PORT)]], 2000);
     this.#fact = "";

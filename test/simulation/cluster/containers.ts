@@ -36,7 +36,7 @@ export class Containers {
   sentinel: SentinelServer | undefined;
   #sentinelFile: SentinelFile | undefined;
   /** the password in the environment of each container */
-  readonly #env = { redis: "", sentinel: "" };
+  readonly #env: Record<"redis" | "sentinel", string | undefined> = { redis: "", sentinel: "" };
   #procs: Proc[] = [];
 
   constructor(shared: PodWorld, pod: PodState, events: ContainerEvents) {

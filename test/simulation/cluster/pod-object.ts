@@ -29,6 +29,8 @@ export interface PodSettings {
   /** the time in ms that Redis needs to load its data at startup, or to save its data at shutdown */
   readonly diskMs: number;
   readonly hasWorkers?: boolean;
+  /** the kubelet reports that a reboot has ended the sandbox. That matters only where strangers get the addresses */
+  readonly reportsLostSandbox?: boolean;
   /** the memory limit of the Redis container; absent: it has none */
   readonly limitMiB?: number | undefined;
   readonly annotations: Readonly<Record<string, string>>;
@@ -63,9 +65,10 @@ export function podObject(made: {
       status: { phase: "Pending", conditions: [] },
     };
   const mounts = claim === undefined ? [] : [{ name: "data", mountPath: "/data" }];
+  const password = { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(settings.cluster), key: SECRET_KEY } } };
   const env = [
     { name: ENV.cluster, value: settings.cluster },
-    { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(settings.cluster), key: SECRET_KEY } } },
+    ...(settings.annotations[ANNOTATION.auth] === "none" ? [] : [password]),
   ];
   const archive = settings.annotations[ANNOTATION.archive];
   const archiver =

@@ -6,6 +6,7 @@ import type { PodState, PodWorld } from "./pod-world.ts";
 /** Why a pod never gets ready. With "crash", its main container ends at each start, and a sidecar sentinel runs. */
 export type StartObstacle = "unschedulable" | "image" | "crash";
 
+const SANDBOX = "PodReadyToStartContainers";
 const WAITING = { name: "redis", ready: false, restartCount: 0 };
 const STATUS_WITH: Readonly<Record<StartObstacle, Json>> = {
   unschedulable: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] },
@@ -37,7 +38,7 @@ export class StatusReporter {
   report(running: boolean, restarts: number): void {
     const ip = this.#pod.site?.ip;
     this.#write((status) => {
-      const others = ((status.conditions as Json[] | undefined) ?? []).filter(({ type }) => type !== "Ready");
+      const others = ((status.conditions as Json[] | undefined) ?? []).filter(({ type }) => type !== "Ready" && type !== SANDBOX);
       const synced =
         this.#pod.part.plain === true || others.some(({ type, status: value }) => type === IN_SYNC_GATE && value === "True");
       return {
@@ -60,6 +61,14 @@ export class StatusReporter {
   reportObstacle(obstacle: StartObstacle): void {
     const ip = this.#pod.site?.ip;
     this.#write((status) => ({ ...status, ...(ip !== undefined && { podIP: ip }), ...STATUS_WITH[obstacle] }));
+  }
+
+  /** After a reboot, the status keeps the pod's former address until its containers run again. */
+  reportNoSandbox(): void {
+    this.#write((status) => ({
+      ...status,
+      conditions: [...((status.conditions as Json[] | undefined) ?? []), { type: SANDBOX, status: "False" }],
+    }));
   }
 
   reportEnd(): void {

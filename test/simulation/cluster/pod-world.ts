@@ -36,12 +36,12 @@ export interface PodWorld {
   readonly api: ApiServer;
   readonly store: SimStore;
   readonly settings: PodSettings;
-  /** the password in the Secret now; a container gets it when it starts */
-  password(): string;
+  /** the password in the Secret now; a container gets it when it starts. undefined: the group has none */
+  password(): string | undefined;
   /** the size of the dataset now; undefined: it is too small to take time or memory */
   size(): Size | undefined;
   newAddress(): string;
-  leaveAddress(ip: string): void;
+  leaveAddress(ip: string, host: Host): void;
   /** called for every Redis process that starts, so that ledger.ts can record its writes */
   started(server: RedisServer, pod: PodState): void;
   /** called when a sentinel votes for a candidate */

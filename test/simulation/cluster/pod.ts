@@ -189,6 +189,7 @@ export class SimPod implements PodState {
     const { settings, world } = this.#shared;
     if (!settings.volume) this.#loseFiles();
     this.#restarts += 1;
+    if (settings.reportsLostSandbox === true) this.#reporter.reportNoSandbox();
     world.schedule(500 + world.random.next() * 3000, () => this.#start());
   }
 
@@ -197,7 +198,7 @@ export class SimPod implements PodState {
     this.#containers.killAll(lostPower);
     if (this.site !== undefined) {
       network.sites.delete(this.site.ip);
-      this.#shared.leaveAddress(this.site.ip);
+      this.#shared.leaveAddress(this.site.ip, this.host);
     }
     this.site = undefined;
   }

@@ -181,7 +181,9 @@ export class Followers {
   #psync(connection: Connection, psync: Psync["psync"]): void {
     const server = this.#server;
     const { proc } = server;
-    const wrong = !server.accepts(psync.password);
+    // A server without a password answers AUTH with an error, and a replica gives up after that.
+    const isUnwanted = server.password === undefined && (psync.password ?? "") !== "";
+    const wrong = isUnwanted || !server.accepts(psync.password);
     // Refuse if the password is wrong, or if this server is loading or is a disconnected replica (NOMASTERLINK).
     if (wrong || server.loading || (!server.isMaster && !server.following.up)) {
       connection.end.send({ refused: !wrong && !server.loading && server.stale ? "stale" : "no" } satisfies Stream);

@@ -92,6 +92,8 @@ function subcommand(sentinel: Sentinel, name: string, rest: readonly string[]): 
           "last-ok-ping-reply",
           String(Math.round(sentinel.now - one.lastAvailTime)),
         ],
+        ...["role-reported", one.roleReported, "master-host", one.slaveMasterHost ?? "?"],
+        ...["master-link-status", one.slaveMasterLinkUp ? "ok" : "err"],
         ...["info-refresh", String(one.infoRefresh === 0 ? 0 : Math.round(sentinel.now - one.infoRefresh))],
       ]);
     case "SENTINELS":

@@ -216,6 +216,6 @@ describe("a replica outside the group", () => {
     });
     for (const at of ["0s", "10s"]) reader(factsAt(at, announced));
     await setImmediate();
-    expect(reader(factsAt("11s", announced))).toEqual([{ who: "Deployment reports", source: "a" }]);
+    expect(reader(factsAt("11s", announced))).toMatchObject([{ who: "Deployment reports", source: "a" }]);
   });
 });

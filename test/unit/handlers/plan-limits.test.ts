@@ -16,11 +16,11 @@ const planWith = (change: (member: MemberFact) => MemberFact | MemberFact[]) =>
   decide({ ...HEALTHY, members: HEALTHY.members.flatMap(change) }, freshMemory(HEALTHY.at));
 
 test("only a limited number of dead peers is tracked", () => {
-  const replicas = Array.from({ length: 1000 }, (_, at) => ({ runId: "", ip: `dead-${at}`, port: 6379, flags: [] }));
+  const sentinels = Array.from({ length: 1000 }, (_, at) => ({ runId: "", ip: `dead-${at}`, port: 26379, flags: [] }));
   const { memory } = planWith((member) => {
     const { sentinel } = member;
     if (sentinel?.state !== "up" || sentinel.master === undefined) return member;
-    return { ...member, sentinel: { ...sentinel, master: { ...sentinel.master, replicas } } };
+    return { ...member, sentinel: { ...sentinel, master: { ...sentinel.master, sentinels } } };
   });
   expect(memory.deadSince.size).toBe(500);
 });

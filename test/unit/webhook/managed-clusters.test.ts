@@ -22,6 +22,17 @@ describe("the Cluster Autoscaler", () => {
     },
   );
 
+  test("Velero leaves the injected volume out, and whatever the user has listed; uninject restores that list", () => {
+    const excludes = "backup.velero.io/backup-volumes-excludes";
+    const excludedOf = (pod: JsonObject): unknown => at(pod, "metadata", "annotations", excludes);
+    const pod = redisPod(undefined, { volumes: ["tmp", "data"].map((name) => ({ name, emptyDir: {} })) });
+    Object.assign(asObject(at(pod, "metadata", "annotations")) ?? {}, { [excludes]: "tmp" });
+    const after = injected(pod);
+    expect(excludedOf(after)).toBe("tmp,redis-ha");
+    expect(excludedOf(apply(after, uninject(after)))).toBe("tmp");
+    expect(listOf(apply(after, uninject(after)))).toBeUndefined();
+  });
+
   test("the user's list stays, and so does the block of the user's other emptyDir; uninject restores the list", () => {
     const pod = redisPod(undefined, { volumes: ["tmp", "data"].map((name) => ({ name, emptyDir: {} })) });
     Object.assign(asObject(at(pod, "metadata", "annotations")) ?? {}, { [key]: "tmp" });
