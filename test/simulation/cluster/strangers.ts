@@ -49,12 +49,14 @@ export class Strangers {
   readonly #random: Random;
   readonly #running = new Set<Stranger>();
   readonly #awaited = new Set<string>();
+  /** when no handler led. Sentinel's 8 s may begin with the former master at an address, before the stranger starts */
+  #leaderless: Stranger["obstacle"];
 
   constructor(group: Surroundings, arrival: Arrival, seed: number) {
     this.#group = group;
     this.#arrival = arrival;
     this.#random = new Random(seed, 119);
-    this.#look();
+    group.world.schedule(LOOK_MS, () => this.#look());
   }
 
   /** Whether a sentinel still lists an address that a stranger has or will get. The run must go on until none does. */
@@ -92,11 +94,12 @@ export class Strangers {
     });
     server.onWrite = (write) => this.misdirected.add(write);
     world.log(name, "starts");
-    this.#running.add({ server, key });
+    this.#running.add({ server, key, ...(this.#leaderless && { obstacle: this.#leaderless }) });
   }
 
   #look(): void {
-    const { world, off } = this.#group;
+    const { world, off, leader } = this.#group;
+    if (leader === undefined) this.#leaderless = { why: "no handler leads", at: world.now };
     for (const stranger of this.#running) {
       if (off.has(stranger.server.site.host)) this.#stop(stranger);
       else this.#judge(stranger);
