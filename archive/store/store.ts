@@ -110,7 +110,7 @@ export class Store {
       for await (const Body of inParts(content)) {
         bytes += Body.length;
         if (bytes < STORE.partBytes) {
-          this.#noted(await ask((s3, options) => s3.putObject({ ...created, Body }, options), bytes));
+          await ask((s3, options) => s3.putObject({ ...created, Body }, options), bytes);
           return bytes;
         }
         UploadId ??= (await ask((s3, options) => s3.createMultipartUpload(created, options), 0)).UploadId;
@@ -177,6 +177,7 @@ export class Store {
     );
   }
 
+  /** Only the answer to a GET counts. R2 names a version for each PUT, keeps none, and shows its settings only to administrators. */
   #noted<T extends { readonly VersionId?: string | undefined }>(answer: T): T {
     if (answer.VersionId && answer.VersionId !== "null") this.#versions ??= "kept";
     return answer;

@@ -16,7 +16,7 @@ import {
   PutBucketLifecycleConfigurationCommand,
   PutBucketVersioningCommand,
 } from "@aws-sdk/client-s3";
-import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { archiveSource } from "../../archive/read/source.ts";
 import { STORE } from "../../archive/store/limits.ts";
 import { openStore, type Store } from "../../archive/store/store.ts";
@@ -148,13 +148,33 @@ test.each(["HTTP", "HTTPS"])("uses %s_PROXY, unless NO_PROXY names the store", a
   }
 });
 
+async function warningAfterUse(store) {
+  await store.put("one", SMALL);
+  await Array.fromAsync(store.get("one"));
+  return await store.versionsWarning();
+}
+
+test("a stand-in for R2, which names a version for a PUT and hides the bucket's settings, gets no warning", async () => {
+  const server = createServer(({ method, url }, response) => {
+    if (method === "PUT") response.writeHead(200, { "x-amz-version-id": "7e6f0b" }).end();
+    else response.writeHead(url.includes("/one") ? 200 : 403).end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const store = openStore({ ...minio.location(), endpoint: `http://127.0.0.1:${server.address().port}` }, minio.secretFolder);
+  onTestFinished(() => {
+    store.close();
+    server.close();
+  });
+  expect(await warningAfterUse(store)).toBeUndefined();
+});
+
 test("warns of a versioned bucket until it has the guide's lifecycle rule", async () => {
   const Bucket = "versioned";
   await minio.client.send(new CreateBucketCommand({ Bucket }));
   await minio.client.send(new PutBucketVersioningCommand({ Bucket, VersioningConfiguration: { Status: "Enabled" } }));
   const store = openStore({ ...minio.location("cache"), bucket: Bucket }, minio.secretFolder);
   const all = [store, ...[minio, garage].map((one) => openStore(one.location(), one.secretFolder))];
-  const warnings = all.map((one) => one.put("one", SMALL).then(() => one.versionsWarning()));
+  const warnings = all.map((one) => warningAfterUse(one));
   expect(await Promise.all(warnings)).toEqual([expect.stringContaining("is versioned"), undefined, undefined]);
   const guide = await readFile(new URL("../../docs/stores.md", import.meta.url), "utf8");
   const LifecycleConfiguration = JSON.parse(/\{\s+"Rules"[^`]+/.exec(guide)?.[0] ?? "");
