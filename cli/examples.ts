@@ -25,6 +25,10 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["Move the master role to the best replica", "redis-ha switchover cache"],
     ["Move it to a certain pod, without a question", "redis-ha switchover cache --to cache-1 --yes"],
   ],
+  restart: [
+    ["Replace the pods of one group", "redis-ha restart cache"],
+    ["See which groups have pods of an older redis-ha", "redis-ha restart -A --outdated --dry-run"],
+  ],
   history: [["Show each change of master with its steps", "redis-ha history cache --steps"]],
   backup: [
     ["Save the current data", "redis-ha backup cache cache.rdb"],
@@ -56,7 +60,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   ],
   images: [
     ["Print the commands that build and push the images", "redis-ha images --registry registry.example.org/team"],
-    ["Build the images, load them into kind or minikube, and install", "redis-ha images --run"],
+    ["Build the images, load them into a local cluster, and install", "redis-ha images --run"],
   ],
   install: [
     ["Install or upgrade, with the node agent", "redis-ha install --node-agent"],

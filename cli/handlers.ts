@@ -79,6 +79,18 @@ async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
   }
 }
 
+/** The version that the handlers run. Returns undefined if none answers, or if they differ, as during an upgrade. */
+export async function askVersion(target: Target): Promise<string | undefined> {
+  const pods = await handlerPods(target).catch((): Pod[] => []);
+  const answers = await Promise.allSettled(
+    pods.map(({ metadata }) =>
+      target.kube.get<Partial<StatusAnswer>>(proxyPath(target.system, metadata?.name ?? "", "groups"), POD_ANSWER),
+    ),
+  );
+  const [version = "", ...others] = new Set(answers.flatMap((one) => (one.status === "fulfilled" ? [one.value.program] : [])));
+  return others.length === 0 && VERSION_FORM.test(version) ? version : undefined;
+}
+
 const manages = (pod: Pod, namespace: string): boolean => (managedNamespaceOf(pod) ?? namespace) === namespace;
 
 /** A compromised handlers pod can send any text as its version, so print the version only if it has this form. */

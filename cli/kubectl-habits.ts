@@ -43,7 +43,7 @@ const INSTEAD: readonly (readonly [words: readonly string[], advice: string])[] 
   [["bug-report", "support-bundle"], "To write a file for a bug report: redis-ha report GROUP"],
   [["dump", "snapshot"], "To save the data: redis-ha backup GROUP FILE"],
   [["upgrade"], "To upgrade redis-ha in the cluster: redis-ha install"],
-  [["restart"], "To restart the pods one by one, without losing a write: kubectl rollout restart KIND/NAME"],
+  [["rollout", "renew"], "To replace the pods one by one, without losing a write: redis-ha restart GROUP"],
   [
     ["hibernate", "stop"],
     "To stop a group: kubectl scale KIND/NAME --replicas=0. Its data survives only on volumes or in an archive",

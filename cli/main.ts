@@ -8,6 +8,8 @@ import { refusalOfNode } from "./node-version.ts";
 async function main(): Promise<void> {
   const refusal = refusalOfNode(process.versions.node);
   if (refusal !== undefined) {
+    const { runWithOwnNode } = await import("./own-node.ts");
+    if (await runWithOwnNode(import.meta.filename)) return;
     console.error(refusal);
     // EXIT.failed. An old Node may be unable to load exit.ts and its imports.
     process.exitCode = 3;

@@ -18,6 +18,7 @@ import { reportCommand } from "./inspect/report-command.ts";
 import { imagesCommand } from "./install/images-command.ts";
 import { installCommand } from "./install/install-command.ts";
 import { uninstallCommand } from "./install/uninstall-command.ts";
+import { restartCommand } from "./restart/restart-command.ts";
 import { statusCommand } from "./status/status-command.ts";
 import { versionCommand } from "./version-command.ts";
 
@@ -26,6 +27,7 @@ export const userCommands = (): Command[] => [
   clientCommand(),
   logsCommand(),
   switchoverCommand(),
+  restartCommand(),
   historyCommand(),
   backupCommand(),
   restoreCommand(),

@@ -6,8 +6,9 @@ FROM docker.io/library/node:24.21.0-bookworm-slim@sha256:0e0ff40c39bc087845bfb27
 
 FROM base AS boot-build
 # Pin the package versions of Debian 12.15. They stay available, because 12.15 is the last release of bookworm.
+# These packages need others of exactly their own version, so apt must not prefer a security update of those.
 RUN apt-get update && \
-    apt-get install -y --no-install-recommends musl-tools=1.2.3-1 gcc-12=12.2.0-14+deb12u1 binutils=2.40-2 && \
+    apt-get --target-release bookworm install -y --no-install-recommends musl-tools=1.2.3-1 gcc-12=12.2.0-14+deb12u1 binutils=2.40-2 && \
     rm -rf /var/lib/apt/lists/*
 COPY docker/install.c /src/install.c
 RUN musl-gcc -std=gnu11 -Wall -Wextra -Werror -Os -s -static -o /install /src/install.c

@@ -581,7 +581,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.6.0
+          image: registry.invalid/redis-ha:0.7.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -708,14 +708,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.6.0
+          image: registry.invalid/redis-ha:0.7.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
             - --no-handlers
           env:
             - name: REDIS_HA_BOOT_IMAGE
-              value: registry.invalid/redis-ha-boot:0.6.0
+              value: registry.invalid/redis-ha-boot:0.7.0
             - name: POD_NAME
               valueFrom:
                 fieldRef:

@@ -66,6 +66,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly workload?: Workload | undefined;
   /** the image of its server; only for advice */
   readonly image?: string | undefined;
+  /** the version of redis-ha that injected the pod */
+  readonly injectedVersion?: string;
   /** hash of the pod template; "" when unknown */
   readonly revision: string;
   readonly terminating: boolean;

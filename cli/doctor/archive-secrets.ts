@@ -1,10 +1,9 @@
 /** Doctor's check that the Secret of each archive exists. Its volume is optional, so no pod shows that it is missing. */
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
-import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ARCHIVER } from "../../model/settings/archive-settings.ts";
+import { lacksSecret } from "../install/pull-secrets.ts";
 import { type Check, finding } from "./findings.ts";
 import { groupsOf, ofNewestPods } from "./group-pods.ts";
 
@@ -15,7 +14,7 @@ const secretOf = ({ spec }: Pod): string | undefined =>
 export async function readMissingArchiveSecrets(kube: Kube, pods: readonly Pod[]): Promise<string[]> {
   const reads = groupsOf({ pods }).flatMap(({ namespace, redis }) =>
     [...new Set(redis.flatMap(({ pod }) => secretOf(pod) ?? []))].map(async (secret) => {
-      const isMissing = await kube.get(PATH.secrets(namespace, secret)).then(() => false, isNotFound);
+      const isMissing = await lacksSecret(kube, namespace, secret);
       return isMissing ? [`${namespace}/${secret}`] : [];
     }),
   );

@@ -3,12 +3,12 @@
 import { authoritiesOf } from "../../certs/inspect.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { parseJson } from "../../model/limits/long-values.ts";
-import { MARK, SCALE_WEBHOOK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { SCALE_WEBHOOK, SERVICES_WEBHOOK, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { compareVersions, injectedVersionOf } from "../../model/workloads/injected-version.ts";
 import { duration } from "../terminal.ts";
 import { versionOfImage } from "../version.ts";
-import { type Check, type Finding, finding, MISSING } from "./findings.ts";
-import { advisedWorkload } from "./workloads.ts";
+import { type Check, type Facts, type Finding, finding, MISSING } from "./findings.ts";
+import { groupsOf } from "./group-pods.ts";
 
 /** Since Kubernetes 1.30, `sleep` preStop hooks and native sidecars are on by default. */
 export const OLDEST_MINOR = 30;
@@ -30,7 +30,7 @@ export const oldKubernetes = (version: string): Finding =>
   );
 
 export const versions: Check = (facts) => {
-  const { version, kubernetes, pods } = facts;
+  const { version, kubernetes } = facts;
   const deployment = facts.deployments.webhook;
   const image =
     deployment === undefined || deployment === MISSING ? "" : (deployment.spec?.template.spec?.containers[0]?.image ?? "");
@@ -41,30 +41,25 @@ export const versions: Check = (facts) => {
       hint(
         "version",
         `this program has version ${version}, redis-ha in the cluster has ${running}`,
-        running.localeCompare(version, undefined, { numeric: true }) > 0
+        compareVersions(running, version) > 0
           ? ADVICE.useProgramOfVersion(running)
           : ADVICE.install(`installs ${version} in the cluster`),
       ),
     );
   if (kubernetes !== undefined && isTooOld(kubernetes)) found.push(oldKubernetes(kubernetes));
-  const old = pods.filter((pod) => statusVersion(pod) !== undefined && statusVersion(pod) !== (running ?? version));
-  if (old.length > 0)
-    found.push(
-      hint(
-        "version",
-        `${old.length} pods were injected by another version than ${running ?? version} (first: ${place(old[0])})`,
-        ADVICE.injectAgain(advisedWorkload(facts, old[0])),
-      ),
-    );
-  return found;
+  return [...found, ...outdatedGroups(facts, running ?? version)];
 };
 
-function statusVersion(pod: { metadata?: { annotations?: Record<string, string> } }): string | undefined {
-  try {
-    return (parseJson(pod.metadata?.annotations?.[MARK.status] ?? "") as { version?: string }).version;
-  } catch {
-    return undefined;
-  }
+function outdatedGroups(facts: Facts, installed: string): Finding[] {
+  const outdated = groupsOf(facts).flatMap(({ name, namespace, redis, sentinels }) => {
+    const pods = [...redis.map(({ pod }) => pod), ...sentinels];
+    const others = pods.flatMap((pod) => injectedVersionOf(pod) ?? []).filter((version) => version !== installed);
+    const [oldest] = others.sort(compareVersions);
+    return oldest === undefined ? [] : [{ namespace, text: `${name} (${oldest})` }];
+  });
+  if (outdated.length === 0) return [];
+  const message = `these groups have pods of another version than ${installed}: ${outdated.map(({ text }) => text).join(", ")}`;
+  return [hint("version", message, ADVICE.injectAgain(outdated.map(({ namespace }) => namespace)))];
 }
 
 export const certificates: Check = ({ webhook, now, system }) => {
@@ -166,5 +161,3 @@ export const clocks: Check = ({ now, serverNow, nodeLeases }) => {
 const broken = (check: string, message: string, mend: Advice): Finding => finding("broken", check, message, mend);
 const warning = (check: string, message: string, mend: Advice): Finding => finding("warning", check, message, mend);
 const hint = (check: string, message: string, mend: Advice): Finding => finding("hint", check, message, mend);
-const place = (pod: { metadata?: { namespace?: string; name?: string } } | undefined): string =>
-  `${pod?.metadata?.namespace}/${pod?.metadata?.name}`;

@@ -125,6 +125,8 @@ export interface Facts {
   readonly failedCreates?: readonly CoreEvent[] | undefined;
   /** the Secrets of archives that do not exist, as NAMESPACE/NAME */
   readonly missingArchiveSecrets?: readonly string[];
+  /** NAMESPACE/SECRET of the pull Secrets that the webhook adds to pods, and that do not exist */
+  readonly missingPullSecrets?: readonly string[];
   /** whether a PrometheusRule has the alerts of redis-ha; undefined: not known */
   readonly hasAlerts?: boolean | undefined;
   /** the claims that redis-ha has made */

@@ -38,6 +38,7 @@ import type { NetworkPolicy } from "./network.ts";
 import { readNodeAgent } from "./node-agent.ts";
 import { readNamespaceLabels } from "./pod-security.ts";
 import { readProxy } from "./proxy.ts";
+import { readMissingPullSecrets } from "./pull-secret-check.ts";
 import { askRights } from "./rights.ts";
 import { readTlsSecrets } from "./tls-secrets.ts";
 import { groupOfWorkload } from "./workloads.ts";
@@ -159,6 +160,7 @@ export async function gather(target: Target): Promise<Facts> {
     groupDeployments: await groupDeployments,
     failedCreates: await failedCreates,
     missingArchiveSecrets: await readMissingArchiveSecrets(kube, concerned),
+    missingPullSecrets: await readMissingPullSecrets(kube, ofWebhook, concerned),
     hasAlerts: await hasAlerts,
     claims: all && (await claims),
     services: services ?? [],

@@ -20,6 +20,7 @@ import { networks } from "./network-check.ts";
 import { nodeAgents } from "./node-agent.ts";
 import { dedicatedNamespaces, podSecurity } from "./pod-security.ts";
 import { proxies } from "./proxy.ts";
+import { injectsPullSecrets, pullSecrets } from "./pull-secret-check.ts";
 import { refusedPods } from "./refused-pods.ts";
 import { cpu, memory } from "./resource-advice.ts";
 import { budgets, imageTags, ownPasswords, sizes, startCode, volumes, writeSettings } from "./risks.ts";
@@ -212,6 +213,12 @@ const OF_GROUPS: readonly Omit<Item, "about">[] = [
     isForProduction: true,
   },
   { name: "image", passed: "the server's image has a digest, or a tag other than latest", checks: [imageTags] },
+  {
+    name: "pull-secret",
+    passed: "each namespace with a group has the pull Secret for the boot image",
+    checks: [pullSecrets],
+    applies: injectsPullSecrets,
+  },
   {
     name: "password",
     passed: "the servers ask for a password, and no two groups name the same Secret",

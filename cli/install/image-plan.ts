@@ -3,12 +3,16 @@ import { join } from "node:path";
 import type { Node } from "../../kube/types.ts";
 import { Problem } from "../exit.ts";
 import { VERSION } from "../version.ts";
+import { NO_REGISTRY } from "./kept-images.ts";
+import { type SharedFlags, sharedWords } from "./shared-options.ts";
 
-export interface ImageFlags {
+export interface ImageFlags extends SharedFlags {
   registry?: string;
   tool: string;
   platform?: string;
   nodeAgent?: boolean;
+  /** false: the nodes use the images of this machine */
+  load?: boolean;
 }
 
 export interface ImagePlan {
@@ -26,8 +30,6 @@ export interface ImagePlan {
 export const DOCKERFILE = join("docker", "Dockerfile");
 /** The platforms for which the Dockerfile pins Node. */
 export const PLATFORMS = ["linux/amd64", "linux/arm64"];
-/** The registry in the manifests. Images with its name can only be loaded into the nodes. */
-const NO_REGISTRY = "registry.invalid";
 const ARM_NOTE =
   "This machine builds arm64 images, which x86 nodes cannot run. For those, add --platform linux/amd64 to redis-ha images.";
 
@@ -35,11 +37,8 @@ const ARM_NOTE =
  * Returns the commands that lead from the files in `context` to an installation.
  * @param architecture that of the machine that builds
  */
-export function planImages(
-  context: string,
-  { registry, tool, platform, nodeAgent }: ImageFlags,
-  architecture: NodeJS.Architecture,
-): ImagePlan {
+export function planImages(context: string, flags: ImageFlags, architecture: NodeJS.Architecture): ImagePlan {
+  const { registry, tool, platform, nodeAgent } = flags;
   const nameOf = (target: string): string => `${registry ?? NO_REGISTRY}/${target}:${VERSION}`;
   const images = { server: nameOf("redis-ha"), boot: nameOf("redis-ha-boot") };
   const dockerfile = join(context, DOCKERFILE);
@@ -69,6 +68,7 @@ export function planImages(
       "--boot-image",
       images.boot,
       ...(nodeAgent ? ["--node-agent"] : []),
+      ...sharedWords(flags),
     ],
     notes: mayNotFitNodes ? [ARM_NOTE] : [],
   };
@@ -84,6 +84,7 @@ export function imageScript({ images, build, push, install, notes }: ImagePlan):
     "# Load both images into the nodes, or run redis-ha images --registry HOST/PATH to push them:",
     `#   kind load docker-image ${both}`,
     `#   minikube image load ${both}`,
+    `#   k3d image import ${both}`,
   ];
   return [
     ...notes.map((note) => `# ${note}`),
@@ -93,31 +94,37 @@ export function imageScript({ images, build, push, install, notes }: ImagePlan):
   ];
 }
 
-/** The command that loads an image archive into the nodes. Unlike the name of a context, the nodes say who made them. */
-export function loaderOf([node]: readonly Node[]): string[] {
-  const kind = /^kind:\/\/[^/]+\/([^/]+)\//.exec(node?.spec?.providerID ?? "")?.[1];
-  if (kind !== undefined) return ["kind", "load", "image-archive", `--name=${kind}`];
-  const minikube = node?.metadata?.labels?.["minikube.k8s.io/name"];
-  if (minikube !== undefined) return ["minikube", "image", "load", `--profile=${minikube}`];
-  throw new Problem("this cluster is neither kind nor minikube, so its nodes must pull the images: add --registry HOST/PATH");
-}
+/** Kubernetes sets taints of this prefix for a node's condition, such as a cordon. They pass. */
+const OF_CONDITION = "node.kubernetes.io/";
 
-/** Goes through a file, because kind and minikube do not look into the storage of every tool. */
-export function loadCommands(tool: string, loader: readonly string[], image: string, file: string): string[][] {
-  const save = tool === "buildah" ? ["push", image, `docker-archive:${file}:${image}`] : ["save", "--output", file, image];
-  return [
-    [tool, ...save],
-    [...loader, file],
-  ];
-}
+const takesAnyPod = ({ spec }: Node): boolean =>
+  (spec?.taints ?? []).every(({ key, effect }) => effect === "PreferNoSchedule" || key.startsWith(OF_CONDITION));
 
-/** @throws Problem unless one build fits all Linux nodes */
+const platformsOf = (nodes: readonly Node[]): string[] =>
+  PLATFORMS.filter((platform) =>
+    nodes.some(({ status }) => platform === `${status?.nodeInfo?.operatingSystem}/${status?.nodeInfo?.architecture}`),
+  );
+
+/** @throws Problem unless one build fits all Linux nodes on which the pods of redis-ha can run */
 export function platformOf(nodes: readonly Node[]): string {
-  const all = nodes.map(({ status }) => `${status?.nodeInfo?.operatingSystem}/${status?.nodeInfo?.architecture}`);
-  const found = PLATFORMS.filter((platform) => all.includes(platform));
+  const usable = nodes.filter(takesAnyPod);
+  if (usable.length === 0)
+    throw new Problem(
+      "no node is without a taint, so the platform of the nodes that will run redis-ha is not known: add --platform",
+    );
+  const found = platformsOf(usable);
   const [only] = found;
   if (only !== undefined && found.length === 1) return only;
   throw new Problem(
     `the cluster has nodes of ${only === undefined ? "none" : "both"} of ${PLATFORMS.join(" and ")}: choose one with --platform, or push a release, which has both (docs/release.md)`,
   );
 }
+
+/** A group or the node agent can tolerate a taint, and so reach a node that did not count for the platform. */
+export const unfitNodeNotes = (nodes: readonly Node[], platform: string): string[] =>
+  platformsOf(nodes)
+    .filter((other) => other !== platform)
+    .map(
+      (other) =>
+        `the images are for ${platform}, so no group and no node agent can run on the nodes of ${other} (docs/release.md has both)`,
+    );

@@ -9,20 +9,25 @@ import { type TargetFlags, withCluster } from "../target.ts";
 import { print } from "../terminal.ts";
 import { buildAndInstall } from "./build-and-install.ts";
 import { DOCKERFILE, type ImageFlags, imageScript, PLATFORMS, planImages } from "./image-plan.ts";
+import { sharedOptions } from "./shared-options.ts";
 
 type Flags = ImageFlags & TargetFlags & { run?: boolean; json?: boolean };
 
 export function imagesCommand(): Command {
   // An alias such as `redis-ha -n shop` works for this command too.
   const command = new Command("images").addOption(namespaceOption().hideHelp()).addOption(allNamespacesOption().hideHelp());
+  for (const option of sharedOptions()) command.addOption(option);
   return withCluster(command)
     .description("print or run the commands that build the two images of redis-ha and install them")
     .addOption(
-      new Option("--run", "run the commands; without --registry, load the images into kind or minikube").conflicts("json"),
+      new Option("--run", "run the commands; without --registry, load the images into a local cluster").conflicts("json"),
     )
     .option("--registry <host/path>", "push the images there (default: they are loaded into the nodes)", registryOf)
     .addOption(new Option("--tool <tool>", "the program that builds").choices(["docker", "podman", "buildah"]).default("docker"))
     .addOption(new Option("--platform <platform>", "the nodes' platform, if it is not this machine's").choices(PLATFORMS))
+    .addOption(
+      new Option("--no-load", "do not load the images, because the nodes use those of this machine").conflicts("registry"),
+    )
     .option("--node-agent", "also install the node agent, which runs in the image redis-ha")
     .option("--json", "print JSON")
     .action((flags: Flags) =>

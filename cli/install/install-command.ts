@@ -5,25 +5,30 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { DaemonSet, Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
-import { DEPLOYMENT, SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
+import { SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
 import { variablesOf } from "../archive/group.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { askVersion } from "../handlers.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
-import { VERSION } from "../version.ts";
+import { VERSION, versionOfImage } from "../version.ts";
 import { wholeNumber } from "../whole-number.ts";
+import { chooseImages, type Images, imagesOf, isPlaceholder } from "./kept-images.ts";
+import { withKeptSettings } from "./kept-settings.ts";
 import { asYaml, CLUSTER_WIDE_BINDING, type InstallOptions, manifests, objectsOf, pathOf, SCALE_BINDING } from "./manifests.ts";
 import { hasOnlyNamedSecrets } from "./named-secrets.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "./namespace-rules.ts";
 import { AGENT_DAEMON_SET, nodeAgentObjects } from "./node-agent.ts";
+import { pullSecretsFor, requirePullSecret } from "./pull-secrets.ts";
 import { rebalances } from "./rebalance.ts";
 import { listChosenNamespaces, listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
+import { type SharedFlags, sharedOptions } from "./shared-options.ts";
 import { untilNotTerminating } from "./terminating-namespace.ts";
 import { callWebhook, helpFor, type WebhookCall } from "./webhook-call.ts";
 import { DEFAULT_NETWORK, isWebhook, networkChange, networkOf, networkProblem, type WebhookNetwork } from "./webhook-network.ts";
 
-interface Flags extends TargetFlags {
+interface Flags extends TargetFlags, SharedFlags {
   image?: string;
   bootImage?: string;
   exporterImage?: string;
@@ -32,8 +37,6 @@ interface Flags extends TargetFlags {
   requirePodSecurity?: boolean;
   onlyNamedSecrets?: boolean;
   separateHandlers?: boolean;
-  webhookPort?: number;
-  hostNetwork?: boolean;
   rebalance?: boolean;
   nodeAgent?: boolean;
   dryRun?: boolean;
@@ -43,8 +46,6 @@ interface Flags extends TargetFlags {
 export const INSTALL_TIMEOUT_S = 120;
 /** The field manager of server-side apply. */
 const FIELD_MANAGER = "redis-ha-install";
-/** No registry has the images of this name, which the manifests of the sources use. */
-const PLACEHOLDER_REGISTRY = "registry.invalid/";
 /**
  * How long a dry run is repeated after the pods are ready, by its result. The API server learns of a new webhook within
  * moments. The route to a new pod can take longer.
@@ -52,10 +53,10 @@ const PLACEHOLDER_REGISTRY = "registry.invalid/";
 const RETRY_MS: Readonly<Record<WebhookCall["result"], number>> = { reached: 0, untried: 3000, failed: 30_000 };
 
 export function installCommand(): Command {
-  return withCluster(new Command("install"))
+  const command = withCluster(new Command("install"))
     .description("install redis-ha into the cluster, or bring it to this version")
-    .option("--image <image>", "image of redis-ha in your registry")
-    .option("--boot-image <image>", "image of the injected init container in your registry")
+    .option("--image <image>", "image of redis-ha in your registry (default: as installed)")
+    .option("--boot-image <image>", "image of the injected init container in your registry (default: as installed)")
     .option("--exporter-image <image>", "image of redis_exporter in your registry; '' for the public one (default: as installed)")
     .option(
       "--only-namespaces <names>",
@@ -71,17 +72,9 @@ export function installCommand(): Command {
     .option("--only-named-secrets", "let redis-ha read only the Secrets that you grant by name (default: as installed)")
     .option("--no-only-named-secrets", "let redis-ha read all Secrets in the namespaces of groups again")
     .option("--separate-handlers", "give each chosen namespace its own handlers (default: as installed)")
-    .option("--no-separate-handlers", "let all namespaces share the handlers again")
-    .option(
-      "--webhook-port <port>",
-      `port of the webhook's pods; 10250 for private GKE (default: as installed, else ${DEFAULT_NETWORK.port})`,
-      wholeNumber,
-    )
-    .option(
-      "--host-network",
-      "run the webhook in the network of its nodes; for EKS with an overlay network (default: as installed)",
-    )
-    .option("--no-host-network", "run the webhook in the network of the pods again")
+    .option("--no-separate-handlers", "let all namespaces share the handlers again");
+  for (const option of sharedOptions()) command.addOption(option);
+  return command
     .option("--rebalance", "evict a replica from a crowded node or zone (default: as installed, else on)")
     .option("--no-rebalance", "never evict a pod; only warn")
     .option("--node-agent", "run a privileged agent on each node, so that clients leave a dead node (default: as installed)")
@@ -91,12 +84,17 @@ export function installCommand(): Command {
     .action((flags: Flags) =>
       runCommand(async () => {
         requireDefaultNamespace(flags);
-        if (flags.dryRun === true)
-          print(asYaml(manifests(checked({ ...flags, network: networkFor(flags, DEFAULT_NETWORK) }))).trimEnd());
+        if (flags.dryRun === true) printManifests(flags);
         else await onCluster(flags, async (target) => await install(target, flags));
         return EXIT.ok;
       }),
     );
+}
+
+/** This asks no cluster, so it keeps nothing of an installation. */
+function printManifests(flags: Flags): void {
+  const network = networkFor(flags, DEFAULT_NETWORK);
+  print(asYaml(manifests(checked({ ...flags, network, pullSecrets: pullSecretsFor(flags.pullSecret, undefined) }))).trimEnd());
 }
 
 function namespaces(text: string): string[] {
@@ -142,7 +140,7 @@ function checked(options: InstallOptions): InstallOptions {
 }
 
 /** @throws Problem if the webhook cannot run with the flags, which replace the settings of `installed` */
-function networkFor(flags: Flags, installed: WebhookNetwork): WebhookNetwork {
+export function networkFor(flags: SharedFlags, installed: WebhookNetwork): WebhookNetwork {
   const network = { port: flags.webhookPort ?? installed.port, hostNetwork: flags.hostNetwork ?? installed.hostNetwork };
   const problem = networkProblem(network);
   if (problem !== undefined) throw new Problem(`${problem}: choose another with --webhook-port`);
@@ -165,6 +163,15 @@ async function optionsOf(target: Target, flags: Flags, hasSeparateHandlers: bool
   });
 }
 
+async function imagesFor(target: Target, flags: Flags, webhook: Deployment | undefined): Promise<Images> {
+  const installed = imagesOf(webhook);
+  const tag = versionOfImage(installed.image ?? "") ?? "";
+  // A digest, or a tag of the user's choice, does not say which version it is.
+  const mustAsk = installed.image !== undefined && !/^\d+\.\d+\.\d+$/.test(tag);
+  const version = mustAsk ? await askVersion({ ...target, namespace: undefined }) : tag;
+  return chooseImages(flags, { ...installed, version }, { ...imagesOf(manifests().find(isWebhook)), version: VERSION });
+}
+
 export async function install(target: Target, flags: Flags): Promise<void> {
   const timeoutS = flags.timeout;
   await untilNotTerminating(target.kube, timeoutS * 1000);
@@ -176,8 +183,11 @@ export async function install(target: Target, flags: Flags): Promise<void> {
   const network = networkFor(flags, networkOf(webhook));
   const rebalance = flags.rebalance ?? rebalances(installed.items);
   const exporterImage = flags.exporterImage ?? variablesOf(webhook?.spec?.template.spec?.containers[0])[EXPORTER.imageVariable];
-  const objects = manifests({ ...options, rebalance, network, exporterImage }).map((object) =>
-    keepForbidden(object, installed.items),
+  const images = await imagesFor(target, flags, webhook);
+  await requirePullSecret(target.kube, flags.pullSecret, images.image);
+  const pullSecrets = pullSecretsFor(flags.pullSecret, webhook);
+  const objects = manifests({ ...options, ...images, rebalance, network, exporterImage, pullSecrets }).map((object) =>
+    withKeptSettings(object, installed.items),
   );
   for (const object of objects) {
     const change = webhook !== undefined && isWebhook(object) ? networkChange(webhook, object as Deployment) : [];
@@ -197,6 +207,8 @@ export async function install(target: Target, flags: Flags): Promise<void> {
   if (onlyNamespaces?.length === 0) print("  redis-ha stays limited to the chosen namespaces; --all-namespaces changes that");
   if (requirePodSecurity) print("  groups need a namespace with Pod Security; redis-ha doctor -A lists those that lack it");
   if (separateHandlers) print(`  these namespaces have separate handlers: ${onlyNamespaces?.join(", ")}`);
+  for (const name of pullSecrets.injected)
+    print(`  each namespace with a group needs the pull Secret ${name}; redis-ha doctor -A lists those that lack it`);
   if (network.hostNetwork)
     print(`  the webhook uses the network of its nodes, so ${SYSTEM_NAMESPACE} has the Pod Security level privileged`);
   const unwanted = [
@@ -206,7 +218,7 @@ export async function install(target: Target, flags: Flags): Promise<void> {
   ];
   for (const object of unwanted) await removeIfPresent(target, object);
   const deployments = objects.filter(({ kind }) => kind === "Deployment").flatMap(({ metadata }) => metadata?.name ?? []);
-  if (JSON.stringify(objects).includes(`"${PLACEHOLDER_REGISTRY}`))
+  if (Object.values(imagesOf(objects.find(isWebhook))).some(isPlaceholder))
     print("  no registry has these images; unless you have loaded them into the nodes, run: redis-ha images");
   await progress("waiting until redis-ha answers", untilReady(target, deployments, timeoutS * 1000, network));
   await settleNodeAgent(target, options, timeoutS * 1000);
@@ -265,7 +277,7 @@ async function untilReady(
     if (problem === undefined) return;
     if (performance.now() - start > withinMs)
       throw new Problem(
-        `the manifests are applied, but redis-ha is not ready after ${Math.round(withinMs / 1000)} s: ${problem}. See kubectl -n ${SYSTEM_NAMESPACE} get pods, and redis-ha doctor. If the nodes cannot pull the images, build them (redis-ha images), and set them with --image and --boot-image${ports}`,
+        `the manifests are applied, but redis-ha is not ready after ${Math.round(withinMs / 1000)} s: ${problem}. See kubectl -n ${SYSTEM_NAMESPACE} get pods, and redis-ha doctor. If the nodes cannot pull the images, build them (redis-ha images), and set them with --image and --boot-image; a private registry needs --pull-secret${ports}`,
       );
     await sleep(500);
   }
@@ -288,29 +300,4 @@ async function notRolledOut(kube: Target["kube"], name: string): Promise<string 
   return updatedReplicas < wanted || readyReplicas < wanted || replicas > wanted
     ? `the rollout of ${name} is not complete (${readyReplicas} of ${wanted} replicas are ready)`
     : undefined;
-}
-
-/**
- * Preserves the `--forbid` flag (annotations that users may not set) of the installed Deployments in an upgrade.
- * Server-side apply would otherwise drop the flag, because it replaces the whole `args` list.
- */
-const isHandlers = ({ metadata }: KubeObject): boolean => metadata?.name?.startsWith(DEPLOYMENT.handlers) === true;
-
-/** Reads `--forbid a,b` or `--forbid=a,b` from the args. If the flag is repeated, the last wins, as in `serve`. */
-function forbiddenBy({ spec }: Deployment): string[] {
-  const words = spec?.template.spec?.containers.flatMap(({ args = [] }) => args.flatMap((arg) => arg.split("="))) ?? [];
-  return words.findLast((_, at) => words[at - 1] === "--forbid")?.split(",") ?? [];
-}
-
-/**
- * Copies `--forbid` from the installed Deployment to its new manifest. If a handlers Deployment is new or scaled to 0,
- * it gets the union of the `--forbid` lists of all installed handlers Deployments. Pure.
- */
-function keepForbidden(object: KubeObject, installed: readonly Deployment[]): KubeObject {
-  if (object.kind !== "Deployment") return object;
-  const own = installed.filter(({ metadata }) => metadata?.name === object.metadata?.name);
-  const inherits = isHandlers(object) && own.every(({ spec }) => spec?.replicas === 0);
-  const names = [...new Set((inherits ? installed.filter(isHandlers) : own).flatMap(forbiddenBy))].join(",");
-  if (names === "") return object;
-  return JSON.parse(JSON.stringify(object), (key, value) => (key === "args" ? [...value, `--forbid=${names}`] : value));
 }

@@ -8,6 +8,7 @@ import { EXPORTER } from "../../model/settings/exporter.ts";
 import { installYaml } from "./install-yaml.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE, refusalOf, withRule } from "./namespace-rules.ts";
 import { withNodeAgent } from "./node-agent.ts";
+import { type PullSecrets, withPullSecrets } from "./pull-secrets.ts";
 import { withoutRebalance } from "./rebalance.ts";
 import { withSeparateHandlers } from "./separate-handlers.ts";
 import { DEFAULT_NETWORK, type WebhookNetwork, withNetwork } from "./webhook-network.ts";
@@ -33,6 +34,8 @@ export interface InstallOptions {
   readonly nodeAgent?: boolean | undefined;
   /** how the API server reaches the webhook */
   readonly network?: WebhookNetwork | undefined;
+  /** the login to a private registry */
+  readonly pullSecrets?: PullSecrets | undefined;
 }
 
 /** The binding that gives the handlers their rights on groups in all namespaces. */
@@ -97,22 +100,26 @@ export function manifests(options: InstallOptions = {}): KubeObject[] {
     if (options.exporterImage) container.env?.push({ name: EXPORTER.imageVariable, value: options.exporterImage });
   }
   const [configuration, rules] = [webhookConfiguration(objects), rulesOf(options)];
-  return (options.nodeAgent === true ? withNodeAgent(objects) : objects).flatMap((object) => {
-    // Apply the ValidatingAdmissionPolicies before the webhook configuration. Otherwise, for a moment, pods in excluded
-    // namespaces would be neither injected nor refused.
-    if (object === configuration)
-      return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
-    if (options.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
-    if (options.onlyNamespaces === undefined) return [object];
-    const name = object.kind === "ClusterRoleBinding" ? IN_EACH_NAMESPACE.get(object.metadata?.name ?? "") : undefined;
-    if (name === undefined)
-      return options.separateHandlers === true ? withSeparateHandlers(object, options.onlyNamespaces) : [object];
-    return options.onlyNamespaces.map((namespace) => ({
-      ...object,
-      kind: "RoleBinding",
-      metadata: { ...object.metadata, name, namespace },
-    }));
-  });
+  const { pullSecrets = { own: [], injected: [] } } = options;
+  const parts = options.nodeAgent === true ? withNodeAgent(objects) : objects;
+  return parts
+    .map((object) => withPullSecrets(object, pullSecrets))
+    .flatMap((object) => {
+      // Apply the ValidatingAdmissionPolicies before the webhook configuration. Otherwise, for a moment, pods in excluded
+      // namespaces would be neither injected nor refused.
+      if (object === configuration)
+        return [...rules.flatMap((rule) => refusalOf(configuration, rule)), rules.reduce(withRule, configuration)];
+      if (options.onlyNamedSecrets === true && pathOf(object) === pathOf(SECRETS_ROLE)) return [{ ...object, rules: [] }];
+      if (options.onlyNamespaces === undefined) return [object];
+      const name = object.kind === "ClusterRoleBinding" ? IN_EACH_NAMESPACE.get(object.metadata?.name ?? "") : undefined;
+      if (name === undefined)
+        return options.separateHandlers === true ? withSeparateHandlers(object, options.onlyNamespaces) : [object];
+      return options.onlyNamespaces.map((namespace) => ({
+        ...object,
+        kind: "RoleBinding",
+        metadata: { ...object.metadata, name, namespace },
+      }));
+    });
 }
 
 const rulesOf = ({ onlyNamespaces, requirePodSecurity }: InstallOptions): NamespaceRule[] => [

@@ -8,6 +8,7 @@ import { ownRedis, redisUp } from "../../model/members.ts";
 import type { Usage } from "../../model/status/causes.ts";
 import type { GroupState, GroupSummary } from "../../model/status/status.ts";
 import { refusalOf } from "../../model/status/writes.ts";
+import { compareVersions } from "../../model/workloads/injected-version.ts";
 import type { GroupView } from "../shared/source.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";
@@ -174,7 +175,7 @@ interface GroupFlag {
   readonly name: string;
   readonly help: string;
   readonly labelNames: readonly string[];
-  readonly series: (status: GroupSummary) => readonly Readonly<Record<string, string>>[];
+  readonly series: (status: GroupSummary, view: GroupView) => readonly Readonly<Record<string, string>>[];
 }
 
 const FLAGS: readonly GroupFlag[] = [
@@ -205,6 +206,16 @@ const FLAGS: readonly GroupFlag[] = [
     labelNames: ["reason"],
     series: ({ warnings = [] }) => warnings.map((reason) => ({ reason })),
   },
+  {
+    name: "redis_ha_group_oldest_pod_version",
+    help: "1 for the oldest version of redis-ha that injected a pod of the group. redis-ha restart --outdated renews such pods.",
+    labelNames: ["version"],
+    series: (_, { facts }) => {
+      const versions = (facts?.members ?? []).flatMap(({ pod }) => (pod.ended || pod.orphan ? [] : (pod.injectedVersion ?? [])));
+      const [version] = versions.sort(compareVersions);
+      return version === undefined ? [] : [{ version }];
+    },
+  },
 ];
 
 /** Registers the gauges. Each scrape calls `views` once. */
@@ -226,7 +237,7 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
     const status = groupSummary(view);
     const labels = { namespace: status.namespace, group: status.cluster };
     if (status.state !== "unknown") for (const state of STATES) states.set({ ...labels, state }, state === status.state ? 1 : 0);
-    for (const { gauge, series } of flags) for (const own of series(status)) gauge.set({ ...labels, ...own }, 1);
+    for (const { gauge, series } of flags) for (const own of series(status, view)) gauge.set({ ...labels, ...own }, 1);
     if (status.readAt === undefined) return;
     pauses.inc(labels, view.plan?.memory.guardPauses?.total ?? 0);
     for (const { gauge, value } of numbers) {

@@ -17,6 +17,7 @@ import {
 } from "../../model/names.ts";
 import { type GroupSettings, parseSettings } from "../../model/settings/settings.ts";
 import { claimsOf, inlineOriginal } from "../../model/volumes/pool.ts";
+import { injectedVersionOf } from "../../model/workloads/injected-version.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import { kubeletWords } from "./kubelet-words.ts";
@@ -103,10 +104,12 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
 /** The longest name of an image, with a tag and a digest. */
 const MAX_IMAGE_LENGTH = 512;
 
-/** The API server limits neither of these names. */
-function namesForAdvice(pod: Pod, redis: Container | undefined): Pick<PodFact, "workload" | "image"> {
+/** The API server limits none of these names. */
+function namesForAdvice(pod: Pod, redis: Container | undefined): Pick<PodFact, "workload" | "image" | "injectedVersion"> {
   const workload = workloadOfPod(pod);
+  const injectedVersion = injectedVersionOf(pod);
   return {
+    ...(injectedVersion !== undefined && { injectedVersion }),
     ...(workload !== undefined && workload.name.length <= MAX_NAME_LENGTH && { workload }),
     ...(redis?.image !== undefined && redis.image.length <= MAX_IMAGE_LENGTH && { image: redis.image }),
   };

@@ -7,6 +7,20 @@ import { inNamespace } from "./kubectl.ts";
 
 export const ON_INSTALLATION = {
   install: change((remark?: string) => say`${command("redis-ha install")}${remark === undefined ? "" : `   (${remark})`}`),
+  buildAndInstall: change(
+    (registry: string) =>
+      say`${command(shell`redis-ha images --run --registry ${registry}`)}   (in a clone, npm run deploy takes the same flags)`,
+  ),
+  keepImages: change((image: string, bootImage: string) =>
+    command(shell`redis-ha install --image=${image} --boot-image=${bootImage}`),
+  ),
+  createPullSecret: change((namespace: string, secret: string, host: string) =>
+    inNamespace(
+      namespace,
+      shell`create secret docker-registry ${secret} --docker-server=${host}`,
+      "--docker-username=USER --docker-password=PASSWORD",
+    ),
+  ),
   upgradeCluster: change(() => "upgrade the cluster"),
   useProgramOfVersion: look((running: string) => `use the redis-ha command of version ${running}`),
   restartWebhook: change(

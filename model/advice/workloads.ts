@@ -3,7 +3,7 @@
 import { ANNOTATION, LABEL } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { type ArgoApplication, COMPARE_OPTIONS } from "../workloads/argo-cd.ts";
-import { change, joined, look, say, type Wording } from "./advice.ts";
+import { change, command, joined, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload, patchTemplate, setAnnotation, waitForScale } from "./kubectl.ts";
 
 /** The place of a server's option in a pod template. */
@@ -43,10 +43,11 @@ export const ON_WORKLOADS = {
     return say`Restart the group without TLS, and then make this change again. This restart keeps only the data that Redis saves: ${joined(steps, " && ")}`;
   }),
   startPodsInParallel: look(() => "set podManagementPolicy: Parallel, as docs/production.md#start-the-pods-in-parallel shows"),
-  injectAgain: change(
-    (workload: AdvisedWorkload) =>
-      say`${onWorkload(workload, "rollout restart")}   (updates the injected parts; this is optional)`,
-  ),
+  injectAgain: change((namespaces: readonly string[]) => {
+    const [only, ...others] = new Set(namespaces);
+    const groups = only === undefined || others.length > 0 ? "-A" : shell`-n ${only} --all`;
+    return say`${command(`redis-ha restart ${groups} --outdated`)}   (shows its plan and asks; this is optional)`;
+  }),
   renamePods: change(
     (workload: AdvisedWorkload) => say`If clients use the names of pods, run: ${onWorkload(workload, "rollout restart")}`,
   ),

@@ -40,6 +40,8 @@ export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   admitHandlersToMesh: "the test cluster has no service mesh",
   excludeGuardFromMesh: "the test cluster has no service mesh",
   pinOwnImages: "the test cluster's nodes get their images from files, and not from a registry that knows digests",
+  buildAndInstall: "it needs Docker; test/install/deploy.test.ts runs the same with buildah",
+  keepImages: "it needs a registry, and handlers that give no answer; test/install/package.test.ts runs these flags",
   upgradePlainRedis: "the test cluster has no image of a Redis older than 6.2",
   giveUpUser: "each newer server of the test cluster knows all rules of the older ones",
   giveEachPodAClaim: "the test cluster's volumes are folders, which are not attached to a node",

@@ -121,7 +121,7 @@ test.concurrent("two pods of an earlier release become three of this one", LONG,
     // The mark is a stand-in for an earlier release.
     await cache.kubectl("annotate", "pods", "--all", "--overwrite", `${MARK.status}={"version":"0.0.9"}`);
     const printed = await untilAdvised(namespace, "injectAgain", "setReplicas");
-    await follow(ADVICE.injectAgain(cache.workload), printed);
+    await follow(ADVICE.injectAgain([namespace]), printed, { answer: "y" });
     await follow(ADVICE.setReplicas(cache.workload, 3), printed);
     await cache.untilRolledOut(3);
     await untilPassed(namespace, "version");

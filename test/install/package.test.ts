@@ -30,6 +30,10 @@ async function installPackage(name, source) {
   const redisHa = async (args, more = {}) =>
     (await run("npx", ["--no", "--", "redis-ha", ...args], { cwd, env: { ...usersEnv, ...more } })).stdout;
   expect((await redisHa(["--version"])).trim()).toBe(VERSION);
+  // The report of an old version is a stand-in for an old Node. The package's own Node does not inherit it.
+  const asNode20 = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "20.20.2" })';
+  const program = join(cwd, "node_modules/.bin/redis-ha");
+  expect((await run(process.execPath, ["--import", asNode20, program, "--version"])).stdout.trim()).toBe(VERSION);
   return { folder: join(cwd, "node_modules", "redis-ha"), redisHa };
 }
 

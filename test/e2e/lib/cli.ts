@@ -12,6 +12,8 @@ export interface CommandLine {
   readonly program: string;
   /** Runs the program without a terminal, so it shows no prompts or colours. Does not throw on a non-zero exit. */
   run(...args: readonly string[]): Promise<RunResult>;
+  /** Like `run`, with another time limit. */
+  runFor(timeoutMs: number, ...args: readonly string[]): Promise<RunResult>;
   /** Runs the program in a pseudo-terminal, with `typed` as keyboard input. The output includes standard error. */
   atTerminal(typed: string, ...args: readonly string[]): Promise<RunResult>;
 }
@@ -24,6 +26,7 @@ export function commandLine(cluster: string): CommandLine {
   return {
     program,
     run: async (...args) => await run(execPath, [program, ...args], options),
+    runFor: async (timeoutMs, ...args) => await run(execPath, [program, ...args], { ...options, timeoutMs }),
     atTerminal: async (typed, ...args) => {
       const words = [execPath, program, ...args].map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
       return await run("script", ["--quiet", "--return", "--flush", "--command", words, "/dev/null"], {

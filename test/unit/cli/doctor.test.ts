@@ -34,6 +34,21 @@ test("the digest of an image without a tag does not count as its version", () =>
   expect(examine({ ...healthy(), deployments: { webhook: pinned, handlers: pinned } })).toEqual([]);
 });
 
+test("a namespace with a group lacks the pull Secret that the webhook adds", () => {
+  const env = [
+    { name: "REDIS_HA_BOOT_IMAGE", value: "example.org:5000/team/redis-ha-boot:0.1.0" },
+    { name: "REDIS_HA_BOOT_PULL_SECRETS", value: "login" },
+  ];
+  const webhook = {
+    ...DEPLOYMENT,
+    spec: { replicas: 2, selector: {}, template: { spec: { containers: [{ name: "a", env }] } } },
+  };
+  const facts = { ...healthy(), deployments: { webhook, handlers: DEPLOYMENT } };
+  const mend = expect.stringContaining("kubectl -n shop create secret docker-registry login --docker-server=example.org:5000 ");
+  expect(examine({ ...facts, missingPullSecrets: ["shop/login"] })).toMatchObject([{ level: "warning", mend }]);
+  expect(examine({ ...facts, missingPullSecrets: ["blog/login"] })).toEqual([]);
+});
+
 const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string, RegExp, RegExp][] = [
   [
     "not installed",
@@ -139,8 +154,8 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     (f) => ({ pods: [...f.pods.slice(1), redis("a", { annotations: { "redis-ha.io/status": '{"version":"0.0.9"}' } })] }),
     "hint",
     "version",
-    /1 pods were injected by another version/,
-    /^kubectl -n shop rollout restart deployment cache /,
+    /pods of another version than 0.1.0: shop\/cache \(0.0.9\)$/,
+    /^redis-ha restart -n shop --all --outdated /,
   ],
   ["no DNS", () => ({ dnsEndpoints: 0 }), "broken", "dns", /DNS Service has no endpoints/, /kube-dns/],
   ["this machine's clock", () => ({ serverNow: NOW - 9000 }), "hint", "clock", /9 s ahead of the API server/, /timedatectl/],

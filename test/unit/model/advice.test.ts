@@ -13,7 +13,7 @@ import { UNFOLLOWED } from "../../advice/unfollowed.ts";
 const TESTS = join(import.meta.dirname, "../..");
 
 test("a piece that changes something is either followed by a test or listed", () => {
-  const sources = globSync(["{e2e,boot}/**/*.test.ts", "life/*.ts"], { cwd: TESTS }).map((file) =>
+  const sources = globSync(["{e2e,boot,install}/**/*.test.ts", "life/*.ts"], { cwd: TESTS }).map((file) =>
     readFileSync(join(TESTS, file), "utf8"),
   );
   const followed = new Set([...sources.join().matchAll(/\bfollow\w*\(\s*ADVICE\.(\w+)\(/g)].map(([, name]) => name));

@@ -31,7 +31,7 @@ test("each executable has the version of Node that prepares its program", () => 
 });
 
 test("every Debian package has a version", () => {
-  const [, names = ""] = /apt-get install -y --no-install-recommends ([^&\\]+)/.exec(dockerfile) ?? [];
+  const [, names = ""] = / install -y --no-install-recommends ([^&\\]+)/.exec(dockerfile) ?? [];
   expect(names.trim().split(" ").length).toBeGreaterThan(0);
   for (const name of names.trim().split(" ")) expect(name).toMatch(/^[\w.+-]+=\S+$/);
 });
