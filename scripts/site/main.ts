@@ -7,7 +7,7 @@ import { ROOT } from "../bundle.ts";
 import { run, runAttached } from "../cluster/process.ts";
 import { step } from "../cluster/progress.ts";
 import { writeAnnotationRows } from "./annotation-rows.ts";
-import { sidebarOf, sitePage, sitePath } from "./pages.ts";
+import { CONTENTS, sidebarOf, sitePage, sitePath } from "./pages.ts";
 import { writePolicyTables } from "./policy-tables.ts";
 import { writeReference } from "./reference.ts";
 
@@ -47,7 +47,7 @@ function writeSources({ base, sources }: Flags): void {
     // VitePress skips a picture that a page only links to. So also copy each picture to the folder for static files.
     else cpSync(copy, join(srcDir, "public", path));
   }
-  const sidebar = sidebarOf(read("README.md"));
+  const sidebar = sidebarOf(read(CONTENTS));
   writeFileSync(join(WORK, "settings.json"), JSON.stringify({ base, srcDir, outDir: join(PUBLIC, base), sidebar }));
 }
 

@@ -39,13 +39,15 @@ export function sitePage(path: string, markdown: string, { onSite, exists, sourc
 /** A bold item of a list, and the items that are indented below it. */
 const PART = /^- \*\*(.+)\*\*\n((?: {2}- .+\n)+)/gm;
 
-/** Builds the sidebar from the README's list "Documentation". */
-export function sidebarOf(readme: string): Section[] {
-  const parts = [...readme.matchAll(PART)];
+/** The page that lists all others. */
+export const CONTENTS = "docs/README.md";
+
+export function sidebarOf(contents: string): Section[] {
+  const parts = [...contents.matchAll(PART)];
   return parts.map(([, text = "", links = ""]) => ({ text, items: pagesIn(links) }));
 }
 
 const pagesIn = (markdown: string): Section["items"] =>
   [...markdown.matchAll(RELATIVE_LINK)]
-    .map(([, text = "", link = ""]) => ({ text, link: join("/", sitePath(link)) }))
+    .map(([, text = "", link = ""]) => ({ text, link: join("/", dirname(CONTENTS), sitePath(link)) }))
     .filter(({ link }) => link.endsWith(".md"));

@@ -8,7 +8,8 @@ import { verdict, writesGoOn } from "./lib/fault.ts";
 import { EXPECTED, manifest } from "./lib/outage.ts";
 import { test } from "./lib/scenario.ts";
 
-const ARGS = ["--appendonly", "yes", "--key-load-delay", "100"];
+/** With `appendfsync everysec`, a plain Redis does not promise the last writes either. */
+const ARGS = ["--appendonly", "yes", "--appendfsync", "always", "--key-load-delay", "100"];
 const OUTAGE_MS = 180_000;
 
 test("a crashed master loads only its copy, and replicas load their files when their master is lost", {

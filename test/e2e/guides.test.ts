@@ -1,14 +1,14 @@
 /** Runs the commands of the guides for quickstart, backup, archive, upgrade and removal. `npm run suite -- guides` runs all guides. */
 import { expect } from "vitest";
 import { say } from "../../scripts/driver/wait.ts";
-import { IN_EVERY_TEST } from "../guides/guides.ts";
+import { IN_FULL_RUN } from "../guides/guides.ts";
 import { runGuide } from "../guides/run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { makeNamespace, removeNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";
 
-test.for(IN_EVERY_TEST)("%s", { timeout: 600_000 }, async (file, { k8s }) => {
+test.for(IN_FULL_RUN)("%s", { timeout: 600_000 }, async (file, { k8s }) => {
   const cluster = ownCluster();
   const namespace = await makeNamespace(k8s);
   try {

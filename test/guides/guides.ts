@@ -24,8 +24,8 @@ export const GUIDES = [
   "docs/upgrade.md",
 ] as const;
 
-/** The guides that `npm test` runs. The other guides take minutes, so only `npm run suite -- guides` runs them. */
-export const IN_EVERY_TEST = ["docs/quickstart.md", "docs/backup.md", "docs/archive.md", "docs/upgrade.md"] as const;
+/** The guides that `npm test -- --all` runs. The other guides take minutes, so only `npm run suite -- guides` runs them. */
+export const IN_FULL_RUN = ["docs/quickstart.md", "docs/backup.md", "docs/archive.md", "docs/upgrade.md"] as const;
 
 /** The guides that need the S3 store of scripts/driver/store.ts. */
 export const WITH_STORE: readonly string[] = ["docs/archive.md"];

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { blocksOf, missingLine, unrunLanguages, withWords } from "../../guides/blocks.ts";
-import { GUIDES, IN_EVERY_TEST, NOT_GUIDES } from "../../guides/guides.ts";
+import { GUIDES, IN_FULL_RUN, NOT_GUIDES } from "../../guides/guides.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..", "..");
 const read = (file: string): string => readFileSync(join(ROOT, file), "utf8");
@@ -71,8 +71,8 @@ describe("every command in the documentation is run", () => {
     expect(read(file).match(/^ {4}(kubectl|redis-ha|npm|helm) .*/gm) ?? []).toEqual([]);
   });
 
-  test("the guides that `npm test` runs are in the list of guides", () => {
-    for (const file of IN_EVERY_TEST) expect(GUIDES).toContain(file);
+  test("the guides that `npm test -- --all` runs are in the list of guides", () => {
+    for (const file of IN_FULL_RUN) expect(GUIDES).toContain(file);
   });
 });
 

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "../../../scripts/bundle.ts";
-import { type Files, sidebarOf, sitePage, sitePath } from "../../../scripts/site/pages.ts";
+import { CONTENTS, type Files, sidebarOf, sitePage, sitePath } from "../../../scripts/site/pages.ts";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const files: Files = { onSite: new Set(["README.md"]), exists: (path) => path === "cli/main.ts" };
@@ -25,17 +25,16 @@ test("a link without a target is an error", () => {
   expect(() => sitePage("docs/a.md", "[b](b.md)", files)).toThrow("docs/a.md links to b.md");
 });
 
-const readme = read("README.md");
-const contents = readme.split(/^## /m).find((section) => section.startsWith("Documentation")) ?? "";
-const pagesOfContents = [...contents.matchAll(/\]\((\S+\.md)\)/g)].map(([, page]) => page);
+const contents = read(CONTENTS);
+const pagesOfContents = [...contents.matchAll(/- \[.*\]\((\S+\.md)\)/g)].map(([, page]) => `docs/${page}`);
 
 test("the sidebar begins with the quickstart, and has every page of the contents", () => {
-  const links = sidebarOf(readme).flatMap(({ items }) => items.map(({ link }) => link));
+  const links = sidebarOf(contents).flatMap(({ items }) => items.map(({ link }) => link));
   expect(links[0]).toBe("/docs/quickstart.md");
   expect(links).toEqual(pagesOfContents.map((page) => `/${sitePath(page)}`));
 });
 
 test("the contents have every page of the manual", () => {
   const pages = globSync(["docs/*.md", "docs/reference/*.md", "docs/*/README.md"], { cwd: ROOT });
-  expect(pages.filter((page) => !pagesOfContents.includes(page))).toEqual([]);
+  expect(pages.filter((page) => !pagesOfContents.includes(page))).toEqual([CONTENTS]);
 });
