@@ -3,6 +3,7 @@ import { readLast } from "./derived.ts";
 import type {
   Address,
   GroupFacts,
+  MasterRecord,
   MemberFact,
   Monitored,
   PodFact,
@@ -13,6 +14,7 @@ import type {
 } from "./facts.ts";
 import type { Memory } from "./memory.ts";
 import { INJECTED, PLACEHOLDER } from "./names.ts";
+import { isClaim } from "./reasons.ts";
 import { FAILOVER, SENTINELS } from "./timing.ts";
 
 export interface RedisMember {
@@ -290,3 +292,9 @@ export const hasReplid = (redis: RedisUp, replid: string | undefined): boolean =
 /** Whether this server was the master until its guard made it wait. The report can outlast the wait by a second. */
 export const hasResigned = (redis: RedisUp | undefined): boolean =>
   redis?.guard?.standing === "resigned" && redis.master?.port === PLACEHOLDER.port;
+
+/** The record of the present or last master. The claim of a first start is none, because its pod may never have served. */
+export function lastMasterOf({ masterService }: Pick<GroupFacts, "masterService">): MasterRecord | undefined {
+  const record = masterService?.record;
+  return record === undefined || isClaim(record) ? undefined : record;
+}

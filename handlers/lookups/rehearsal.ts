@@ -6,10 +6,10 @@ import { isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts, ServiceFact } from "../../model/facts.ts";
-import { redisMembers } from "../../model/members.ts";
+import { lastMasterOf, redisMembers } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LABEL } from "../../model/names.ts";
-import { isClaim, REASON } from "../../model/reasons.ts";
+import { REASON } from "../../model/reasons.ts";
 import type { Rehearsal } from "../../model/status/failed-writes.ts";
 import { REHEARSAL, ROUTING } from "../../model/timing.ts";
 import { answerOf } from "../model/api-answer.ts";
@@ -27,7 +27,7 @@ export function lookUpRehearsal(
   let turnAt: number | undefined;
 
   function isRoutineDue({ at, masterService }: GroupFacts): boolean {
-    const hasHadMaster = masterService?.record !== undefined && !isClaim(masterService.record);
+    const hasHadMaster = lastMasterOf({ masterService }) !== undefined;
     const intervalMs = last?.refusal === undefined ? REHEARSAL.everyMs : REHEARSAL.againMs;
     if (!hasHadMaster || (last !== undefined && at - last.askedAt < intervalMs)) return false;
     turnAt ??= at + (schedule?.rehearsals.take(at) ?? 0);

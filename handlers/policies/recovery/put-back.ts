@@ -2,9 +2,8 @@
  * Recognizes keys that a person has put on a volume while the group was stopped. No offset and no file time says how they
  * relate to the data of the other volumes (docs/design/recovery.md, "Data that was put back"). Pure.
  */
-import type { GroupFacts, MasterRecord } from "../../../model/facts.ts";
-import { hasReplid, type RedisMember, redisUp } from "../../../model/members.ts";
-import { isClaim } from "../../../model/reasons.ts";
+import type { GroupFacts } from "../../../model/facts.ts";
+import { hasReplid, lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";
 import { RECOVERY } from "../../../model/timing.ts";
 import { contentOf } from "../archive/content.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
@@ -20,11 +19,6 @@ import {
   rankForRecovery,
   unlessReplaced,
 } from "./rank-for-recovery.ts";
-
-function lastMasterOf({ masterService }: GroupFacts): MasterRecord | undefined {
-  const record = masterService?.record;
-  return record === undefined || isClaim(record) ? undefined : record;
-}
 
 /** Whether the last master's pod is gone, as after a scale to 0. After a power cut or a crash it is still there. */
 export const wasStopped = (facts: GroupFacts): boolean => !facts.members.some(({ pod }) => pod.uid === lastMasterOf(facts)?.uid);

@@ -1,10 +1,10 @@
 /** Says when a group needs the Services that no watch shows, because they lack its label (lookups/service-candidates.ts). */
 import type { KnownService, UserService } from "../../../model/adoption/services.ts";
 import type { GroupFacts, PodFact } from "../../../model/facts.ts";
-import { type RedisMember, redisUp } from "../../../model/members.ts";
+import { lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { TLS_PORT } from "../../../model/names.ts";
-import { isClaim, REASON } from "../../../model/reasons.ts";
+import { REASON } from "../../../model/reasons.ts";
 import { SERVICES } from "../../../model/timing.ts";
 import { adopter } from "../adoption/server-pair.ts";
 import { goesOn } from "../diagnosis/error-series.ts";
@@ -18,9 +18,9 @@ export function isBeforeSwitchover({ masterService, outsiders, settings }: Group
   return isAdopting && settings.adoption === "copy" && settings.role === "auto";
 }
 
-function recordedMaster(facts: GroupFacts): RedisMember | undefined {
-  const record = facts.masterService?.record;
-  return record === undefined || isClaim(record) ? undefined : redisUp(facts).find(({ member }) => member.pod.uid === record.uid);
+function lastMastersServer(facts: GroupFacts): RedisMember | undefined {
+  const uid = lastMasterOf(facts)?.uid;
+  return redisUp(facts).find(({ member }) => member.pod.uid === uid);
 }
 
 /** The wall time at which an adoption got its master; undefined: none has lately. */
@@ -29,12 +29,12 @@ export function adoptedAt(facts: GroupFacts): number | undefined {
   if (record === undefined || (record.reason !== REASON.Adopted && history.length > 0)) return undefined;
   const since = Date.parse(record.since);
   if (facts.wallTime - since > SERVICES.adoptionMs) return undefined;
-  return recordedMaster(facts)?.member.pod.settings.adoption === undefined ? undefined : since;
+  return lastMastersServer(facts)?.member.pod.settings.adoption === undefined ? undefined : since;
 }
 
 /** The pod that has the clients or is about to get them, once for each port of its server. Empty if it does not answer. */
 export function serversOfClients(facts: GroupFacts): PodFact[] {
-  const server = isBeforeSwitchover(facts) ? adopter(facts) : recordedMaster(facts);
+  const server = isBeforeSwitchover(facts) ? adopter(facts) : lastMastersServer(facts);
   if (server === undefined) return [];
   const { pod } = server.member;
   const port = Number(server.redis.parameters[TLS_PORT] ?? 0);
