@@ -1,6 +1,6 @@
 /**
  * Lists all policies. The order matters in MASTER_POLICIES. After you change this file, run
- * `npm run docs -- --policies` to update the tables in docs/architecture.md.
+ * `npm run docs -- --policies` to update the tables in docs/reference/policies.md.
  */
 
 import { adopt, release } from "./adoption/adopt.ts";

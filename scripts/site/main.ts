@@ -67,7 +67,7 @@ await new Command("npm run docs --")
   .option("--base <path>", "the path of the site on its server", (path) => join("/", path, "/"), "/")
   .option("--sources <url>", "where links to source files lead, for example https://git.example.org/redis-ha/blob/main")
   .option("--serve", "serve the site afterwards")
-  .option("--policies", "build no site, and only write the tables of policies in docs/architecture.md")
+  .option("--policies", "build no site, and only write the tables of policies in docs/reference/policies.md")
   .option("--reference", "build no site, and only write docs/reference and the table of annotations")
   .action(async (flags: Flags) => {
     if (flags.policies) writePolicyTables();

@@ -1,9 +1,9 @@
-/** Writes the two tables of policies in docs/architecture.md from handlers/policies/order.ts. */
+/** Writes the two tables of policies in docs/reference/policies.md from handlers/policies/order.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/policies/order.ts";
 import { table } from "../markdown.ts";
 
-export const PAGE = new URL("../../docs/architecture.md", import.meta.url);
+export const PAGE = new URL("../../docs/reference/policies.md", import.meta.url);
 
 type Row = readonly string[];
 
@@ -24,7 +24,7 @@ export function withPolicyTables(page: string): string {
   for (const [name, [head, ...rows]] of Object.entries(TABLES)) {
     const marker = `<!-- Made by \`npm run docs -- --policies\` from ${name}. -->`;
     const at = blocks.indexOf(marker);
-    if (at < 0 || !blocks[at + 1]?.startsWith("|")) throw new Error(`docs/architecture.md has no table below ${marker}`);
+    if (at < 0 || !blocks[at + 1]?.startsWith("|")) throw new Error(`docs/reference/policies.md has no table below ${marker}`);
     blocks[at + 1] = table(head, rows);
   }
   return blocks.join("\n\n");

@@ -1,5 +1,5 @@
 /**
- * Each folder imports only what the table of docs/architecture.md allows. Imports of types count too. The linter finds
+ * Each folder imports only what the table of docs/reference/source-folders.md allows. Imports of types count too. The linter finds
  * import cycles (noImportCycles).
  */
 import { globSync, readFileSync } from "node:fs";
@@ -18,9 +18,9 @@ const PRODUCT = FILES.filter((file) => !TOOLS.some((folder) => file.startsWith(`
 const folderOf = (file: string): string => `${dirname(file)}/`;
 const pathsIn = (cell: string): string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => path);
 
-/** Maps each folder of the table in docs/architecture.md to the folders and files that it may import. */
+/** Maps each folder of the table in docs/reference/source-folders.md to the folders and files that it may import. */
 function readRules(): Map<string, string[]> {
-  const [, section = ""] = readFileSync(join(ROOT, "docs/architecture.md"), "utf8").split("## Source folders");
+  const section = readFileSync(join(ROOT, "docs/reference/source-folders.md"), "utf8");
   const rows = [...section.matchAll(/^\| (`[^|]+)\|[^|]+\|([^|]*)\|$/gm)];
   return new Map(rows.flatMap(([, folders = "", allowed = ""]) => pathsIn(folders).map((one) => [one, pathsIn(allowed)])));
 }
@@ -50,7 +50,7 @@ test("the table has a row for each source folder, and for no other", () => {
   expect([...RULES.keys()].sort()).toEqual([...new Set(PRODUCT.map(folderOf))].sort());
 });
 
-test("each folder imports only what docs/architecture.md allows", () => {
+test("each folder imports only what docs/reference/source-folders.md allows", () => {
   const imports = IMPORTS.filter(({ file }) => PRODUCT.includes(file));
   expect(imports.length).toBeGreaterThan(PRODUCT.length);
   const forbidden = imports.filter(({ file, imported }) => {
