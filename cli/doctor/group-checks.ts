@@ -5,6 +5,7 @@ import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { nextStep } from "../../model/advice/next-step.ts";
 import { keepsMasterless } from "../../model/archive/restore.ts";
+import { majorityOf } from "../../model/members.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { NAMES_A_CAUSE, REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings/settings.ts";
@@ -152,7 +153,7 @@ function removalOfLowSettings(facts: Facts, group: string): Advice | undefined {
   const pods = groupsOf(facts).find(({ name }) => name === group)?.redis ?? [];
   const newest = pods.toSorted((a, b) => b.fact.createdAt - a.fact.createdAt)[0]?.pod;
   const size = ownerOf(facts, newest)?.spec?.replicas ?? pods.length;
-  const safe = { [ANNOTATION.quorum]: Math.floor(size / 2) + 1, [ANNOTATION.minReplicasToWrite]: minReplicasFor(size, {}) };
+  const safe = { [ANNOTATION.quorum]: majorityOf(size), [ANNOTATION.minReplicasToWrite]: minReplicasFor(size, {}) };
   const [key] = Object.entries(safe).find(([key, least]) => Number(newest?.metadata?.annotations?.[key]) < least) ?? [];
   return key === undefined ? undefined : ADVICE.removeAnnotation(advisedWorkload(facts, newest), key);
 }

@@ -6,7 +6,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
-import { hasResigned, memberAt, nameAt, ownRedis } from "../../model/members.ts";
+import { hasResigned, majorityOf, memberAt, nameAt, ownRedis } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import { isMasterRole, redisFact } from "../observe/replies.ts";
@@ -97,7 +97,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
 async function announce(context: ActContext, action: PromoteAction, master: Address, epoch: number): Promise<string | undefined> {
   const { sentinels, votes, cause } = action;
   const monitoring = sentinels.filter(({ sentinel }) => sentinel?.state === "up" && sentinel.master !== undefined);
-  const needed = Math.min(Math.max(votes, Math.floor(monitoring.length / 2) + 1), monitoring.length);
+  const needed = Math.min(Math.max(votes, majorityOf(monitoring.length)), monitoring.length);
   const shortfall = (agreed: number): string | undefined =>
     votes > 0 && agreed < needed ? `only ${agreed} of ${monitoring.length} sentinels accepted it` : undefined;
   if (byMonitor(context, action)) return shortfall(await remonitor(context, sentinels, master));

@@ -1,5 +1,6 @@
 /** Warns when a setting switches the guard off as a side effect (docs/guard.md). */
 
+import { majorityOf } from "../../model/members.ts";
 import { ANNOTATION, GUARD_PORT } from "../../model/names.ts";
 import { hasGuard } from "../../model/servers/guard.ts";
 import { formatDuration } from "../../model/settings/duration.ts";
@@ -35,7 +36,7 @@ function causeOf(settings: GroupSettings, pods: number): { readonly key: string;
 /** The condition of `peers` in docker/boot/guard-task: a pause of writes must be able to prevent two masters. */
 function canArm(settings: GroupSettings, pods: number): boolean {
   const peers = pods - 1;
-  const quorum = settings.quorum ?? Math.floor(pods / 2) + 1;
+  const quorum = settings.quorum ?? majorityOf(pods);
   const replicas = minReplicasFor(pods, settings);
   return quorum >= 2 && quorum <= peers && replicas <= peers && peers - quorum < replicas;
 }
