@@ -1180,8 +1180,8 @@ spec:
       expression: request.resource.resource == 'secrets' && request.userInfo.username.endsWith(':redis-ha-webhook')
     - name: foreignKeys
       expression: (variables.changedLabels.filter(key, key != 'app.kubernetes.io/managed-by' || variables.labels[?key].orValue('') != 'redis-ha') + variables.changedAnnotations).filter(key, !(key in variables.allowedKeys))
-    - name: refusedKeys
-      expression: "variables.foreignKeys.size() == 0 || !authorizer.serviceAccount('redis-ha-system', 'redis-ha').group('').resource('services').check('patch').allowed() ? variables.foreignKeys : variables.foreignKeys.filter(key, key.startsWith('(') || key == 'app.kubernetes.io/managed-by' || key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type')"
+    - name: harmfulKeys
+      expression: variables.foreignKeys.filter(key, key.startsWith('(') || key == 'app.kubernetes.io/managed-by' || key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type')
   validations:
     - expression: request.resource.resource != 'secrets' || object.?type.orValue('Opaque') in ['Opaque', 'kubernetes.io/tls']
       reason: Forbidden
@@ -1189,9 +1189,12 @@ spec:
     - expression: "!variables.isSecretOfWebhook || object.metadata.name == 'redis-ha-webhook-tls'"
       reason: Forbidden
       message: The webhook of redis-ha can write only the Secret of its certificates.
-    - expression: "!variables.isSecretOfWebhook || variables.refusedKeys.size() == 0"
+    - expression: "!variables.isSecretOfWebhook || variables.foreignKeys.size() == 0 || authorizer.serviceAccount('redis-ha-system', 'redis-ha').group('').resource('services').check('patch').allowed()"
       reason: Forbidden
-      messageExpression: "'The webhook of redis-ha cannot write these labels or annotations: ' + variables.refusedKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
+      messageExpression: "'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
+    - expression: "!variables.isSecretOfWebhook || variables.harmfulKeys.size() == 0"
+      reason: Forbidden
+      messageExpression: "'The webhook of redis-ha cannot write these labels or annotations: ' + variables.harmfulKeys.join(', ') + '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'"
     - expression: "!variables.isSecretOfWebhook && request.resource.resource != 'leases' || object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) && object.metadata.?ownerReferences.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?ownerReferences.orValue([]))"
       reason: Forbidden
       message: The ServiceAccounts of redis-ha cannot change owners or finalizers.
@@ -1380,8 +1383,6 @@ spec:
       expression: (variables.changedLabels.filter(key, !(key in variables.ownLabels)) + variables.changedAnnotations.filter(key, !(key in variables.ownAnnotations) && !(key == 'service.beta.kubernetes.io/load-balancer-source-ranges' && request.resource.resource == 'services' && dyn(object).spec.type == 'ClusterIP' && !(key in variables.annotations)) && !(key == 'cloud.google.com/neg' && variables.annotations[?key].orValue('') == '{"ingress":true}'))) .filter(key, !(key in variables.allowedKeys))
     - name: harmfulKeys
       expression: variables.foreignKeys.filter(key, key.startsWith('(') || key.startsWith('redis-ha.io/') || key == 'app.kubernetes.io/managed-by' || request.resource.resource == 'secrets' && (key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type') || request.resource.resource == 'services' && key.matches('load-?balancer|external-dns|metallb|kube-vip|^lbipam[.]cilium[.]io/|cilium.*/(global|shared)|^(cloud[.]google[.]com|networking[.]gke[.]io|tailscale[.]com|skupper[.]io|getambassador[.]io|k8s[.]ngrok[.]com)/|^mirror[.]linkerd[.]io/exported$') && !(key.endsWith('-internal') && variables.annotations[?key].orValue('') == 'true') && variables.annotations[?key].orValue('').lowerAscii() != 'internal')
-    - name: refusedKeys
-      expression: "variables.foreignKeys.size() == 0 || !authorizer.group('').resource('services').check('patch').allowed() ? variables.foreignKeys : variables.harmfulKeys"
     - name: selector
       expression: dyn(object).spec.?selector.orValue({})
     - name: oldSelector
@@ -1463,9 +1464,12 @@ spec:
     - expression: request.resource.resource != 'services' || object.spec.?ports.orValue([]).size() <= 100 || oldObject != null && object.spec.?ports == oldObject.spec.?ports
       reason: Forbidden
       message: The handlers of redis-ha cannot give a Service more than 100 ports.
-    - expression: variables.refusedKeys.size() == 0
+    - expression: variables.foreignKeys.size() == 0 || authorizer.group('').resource('services').check('patch').allowed()
       reason: Forbidden
-      messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.refusedKeys.join(', ') + '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.refusedKeys).join(',')"
+      messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') + '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.foreignKeys).join(',')"
+    - expression: variables.harmfulKeys.size() == 0
+      reason: Forbidden
+      messageExpression: "'The handlers of redis-ha cannot write these labels or annotations: ' + variables.harmfulKeys.join(', ') + '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace + ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.harmfulKeys).join(',')"
     - expression: "(object.metadata.?finalizers.orValue([]) == (oldObject == null ? [] : oldObject.metadata.?finalizers.orValue([])) || request.resource.resource == 'persistentvolumeclaims' && oldObject == null && object.metadata.finalizers == ['kubernetes.io/pvc-protection']) && (oldObject != null ? object.metadata.?ownerReferences.orValue([]) == oldObject.metadata.?ownerReferences.orValue([]) : object.metadata.?ownerReferences.orValue([]).size() <= 1 && object.metadata.?ownerReferences.orValue([]).all(owner, owner.apiVersion == 'v1' && owner.kind == 'Service' && request.resource.resource in ['networkpolicies', 'poddisruptionbudgets']))"
       reason: Forbidden
       message: The handlers of redis-ha cannot change owners or finalizers.

@@ -156,10 +156,6 @@ spec:
         key.matches('load-?balancer|external-dns|metallb|kube-vip|^lbipam[.]cilium[.]io/|cilium.*/(global|shared)|^(cloud[.]google[.]com|networking[.]gke[.]io|tailscale[.]com|skupper[.]io|getambassador[.]io|k8s[.]ngrok[.]com)/|^mirror[.]linkerd[.]io/exported$') &&
         !(key.endsWith('-internal') && variables.annotations[?key].orValue('') == 'true') &&
         variables.annotations[?key].orValue('').lowerAscii() != 'internal')
-    - name: refusedKeys
-      expression: >-
-        variables.foreignKeys.size() == 0 || !authorizer.group('').resource('services').check('patch').allowed() ?
-        variables.foreignKeys : variables.harmfulKeys
     - name: selector
       expression: dyn(object).spec.?selector.orValue({})
     - name: oldSelector
@@ -362,12 +358,20 @@ spec:
       message: The handlers of redis-ha cannot give a Service more than 100 ports.
     # With the labels and annotations of other programs, an attacker could make Helm, Argo CD or external-dns use that
     # program's rights to act on an object. An installation that is limited to some namespaces refuses them all.
-    - expression: variables.refusedKeys.size() == 0
+    - expression: >-
+        variables.foreignKeys.size() == 0 || authorizer.group('').resource('services').check('patch').allowed()
       reason: Forbidden
       messageExpression: >-
-        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.refusedKeys.join(', ') +
+        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
         '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace +
-        ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.refusedKeys).join(',')
+        ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.foreignKeys).join(',')
+    # This is a rule of its own, because a message cannot ask the authorizer.
+    - expression: variables.harmfulKeys.size() == 0
+      reason: Forbidden
+      messageExpression: >-
+        'The handlers of redis-ha cannot write these labels or annotations: ' + variables.harmfulKeys.join(', ') +
+        '. If another webhook adds them, run: kubectl annotate namespace ' + request.namespace +
+        ' --overwrite redis-ha.io/allowed-keys=' + (variables.allowedKeys + variables.harmfulKeys).join(',')
     # The only allowed owner is a Service, because the master Service owns its group's NetworkPolicy and disruption
     # budgets.
     - expression: >-

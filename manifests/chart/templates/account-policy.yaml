@@ -65,11 +65,9 @@ spec:
         (variables.changedLabels.filter(key, key != 'app.kubernetes.io/managed-by' || variables.labels[?key].orValue('') != 'redis-ha') +
         variables.changedAnnotations).filter(key, !(key in variables.allowedKeys))
     # As for the handlers, the default installation lets policy engines add keys, unless Helm or Argo CD would trust the Secret.
-    - name: refusedKeys
+    - name: harmfulKeys
       expression: >-
-        variables.foreignKeys.size() == 0 ||
-        !authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('services').check('patch').allowed() ?
-        variables.foreignKeys : variables.foreignKeys.filter(key, key.startsWith('(') || key == 'app.kubernetes.io/managed-by' ||
+        variables.foreignKeys.filter(key, key.startsWith('(') || key == 'app.kubernetes.io/managed-by' ||
         key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type')
   validations:
     # A Secret of the type service-account-token would let its creator get the token of any ServiceAccount.
@@ -81,10 +79,18 @@ spec:
     - expression: "!variables.isSecretOfWebhook || object.metadata.name == 'redis-ha-webhook-tls'"
       reason: Forbidden
       message: The webhook of redis-ha can write only the Secret of its certificates.
-    - expression: "!variables.isSecretOfWebhook || variables.refusedKeys.size() == 0"
+    - expression: >-
+        !variables.isSecretOfWebhook || variables.foreignKeys.size() == 0 ||
+        authorizer.serviceAccount('{{ .Release.Namespace }}', 'redis-ha').group('').resource('services').check('patch').allowed()
       reason: Forbidden
       messageExpression: >-
-        'The webhook of redis-ha cannot write these labels or annotations: ' + variables.refusedKeys.join(', ') +
+        'The webhook of redis-ha cannot write these labels or annotations: ' + variables.foreignKeys.join(', ') +
+        '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
+    # This is a rule of its own, because a message cannot ask the authorizer.
+    - expression: "!variables.isSecretOfWebhook || variables.harmfulKeys.size() == 0"
+      reason: Forbidden
+      messageExpression: >-
+        'The webhook of redis-ha cannot write these labels or annotations: ' + variables.harmfulKeys.join(', ') +
         '. If another webhook adds them, list them in the annotation redis-ha.io/allowed-keys of the namespace.'
     # A finalizer would keep an administrator from deleting the Secret or the Lease after an attack.
     - expression: >-

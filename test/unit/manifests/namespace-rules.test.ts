@@ -29,8 +29,8 @@ test("the default installation has no rule", () => {
     "authorizer.serviceAccount('redis-ha-system', 'redis-ha')",
     "authorizer.group('coordination.k8s.io')",
     "authorizer.group('')",
-    "authorizer.group('')",
     "authorizer.group('networking.k8s.io')",
+    "authorizer.group('')",
   ]);
 });
 
