@@ -2,7 +2,6 @@
  * The users of a group with `redis-ha.io/users: separate`, and what each may do. docker/boot/users.sh repeats the
  * names and rules for the shell; a test compares the two.
  */
-import { createHash } from "node:crypto";
 
 export const USER = {
   /** The user with which sentinels and redis-ha log in. */
@@ -42,10 +41,6 @@ export const RULES = {
   /** All rights for the user `default`. Used while some pods of the group can log in only as `default`. */
   everything: "clearselectors ~* &* +@all",
 } as const;
-
-/** Derives the replica user's password with a one-way hash, so that it does not reveal the system user's password. */
-export const replicaPassword = (systemPassword: string): string =>
-  createHash("sha256").update(`replica ${systemPassword}`).digest("hex");
 
 /** One Redis or sentinel, and the users that the handlers have last given to it. */
 export interface GivenUsers {

@@ -9,7 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ENV, INJECTED, PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { NEEDED_COMMANDS } from "../../model/servers/needed-commands.ts";
-import { RULES, replicaPassword, USER } from "../../model/users/separate-users.ts";
+import { replicaPassword } from "../../model/users/replica-password.ts";
+import { RULES, USER } from "../../model/users/separate-users.ts";
 import { busyboxBinary } from "../servers/install.ts";
 
 const run = promisify(execFile);

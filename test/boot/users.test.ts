@@ -4,7 +4,8 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
-import { replicaPassword, USER } from "../../model/users/separate-users.ts";
+import { replicaPassword } from "../../model/users/replica-password.ts";
+import { USER } from "../../model/users/separate-users.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";

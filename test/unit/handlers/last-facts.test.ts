@@ -27,6 +27,7 @@ async function startGroup() {
   const source = {
     pods: (): PodFact[] => [a, b, c],
     masterService: () => undefined,
+    service: () => undefined,
     settings: () => settings,
     leading: () => false,
     term: () => 0,

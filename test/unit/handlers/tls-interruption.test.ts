@@ -53,6 +53,7 @@ function startGroup(supervisor: TlsSupervisor, namespace: string, port: number) 
   const source = {
     pods: readPods,
     masterService: () => undefined,
+    service: () => undefined,
     outsiders: async () => ({ pods: [], selector: undefined }),
     settings: () => ({ ...settings, auth: { kind: "none" } }),
     leading: () => false,
