@@ -92,9 +92,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the last complete copy never ends for an unfinished one",
     needs: "large dataset",
     plan: "way-back-with-slow-copy.json",
-    changes: [
-      change("handlers/policies/adoption/last-pod.ts", "mark(hasAllData(successor, found, memory.offsets))", "mark(true)"),
-    ],
+    changes: [change("handlers/policies/adoption/last-pod.ts", "mark(hasAllData(successor, found, memory.offsets) &&", "mark(")],
   },
   {
     name: "size: the webhook lets the last pod go",

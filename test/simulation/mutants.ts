@@ -243,6 +243,12 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "the status does not look where the Service leads",
+    law: "the status says that writes work only if they do",
+    needs: "refused writes",
+    changes: [change("handlers/status/writes.ts", "unrouted === undefined || now - unrouted.since < ROUTING.waitMs", "true")],
+  },
+  {
     name: "a hello has the same epoch",
     law: "the sentinels get a higher epoch",
     changes: [
