@@ -85,7 +85,11 @@ a sentinel that was silent has made a stranger a replica:
       sentinels: { b: a 7 stranger=10.0.0.3 converted }
       plan: ["forget at b: 10.0.0.3"]
       says: [SentinelGhostForgotten, ForeignServerConverted]
-      because: [a sentinel of this group has made a server at 10.0.0.3 a replica, "exec a -- redis-cli -h 10.0.0.3 -p 6379 replicaof no one"]
+      because:
+        [
+          a sentinel of this group has made a server at 10.0.0.3 a replica,
+          "exec a -- redis-cli -h 10.0.0.3 -p 6379 replicaof no one",
+        ]
 
 a stranger that is still a master is not reported, and one at an unknown address is not blamed on a sentinel:
   rounds:

@@ -24,7 +24,13 @@ a sentinel that is cut off keeps its vote:
       pods: { d: pending }
       sentinels: { b: a 7 quorum=2 s_down }
       plan: []
-      because: ["votes of 3 sentinels, and only 2", delete pod a --force, delete pod d --force, "--force. Only after that, and if the group has no master 20 s later"]
+      because:
+        [
+          "votes of 3 sentinels, and only 2",
+          delete pod a --force,
+          delete pod d --force,
+          "--force. Only after that, and if the group has no master 20 s later",
+        ]
     - at: 25s
       when: the master is proven dead
       redis: { a: refused for=5s }
