@@ -259,8 +259,10 @@ test("preStop follows a replica that is promoted while the hold of its failed ha
   for (const pod of [master, replica]) await pod.callSentinel("sentinel", "set", GROUP, "quorum", "3");
   expect(await replica.callSentinel("acl", "setuser", "default", "-sentinel|failover")).toEqual(["OK"]);
   const handlers = await connectAsHandlers(master);
-  const hook = master.preStop({ REDIS_HA_GRACE_S: "90", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
-  await until("the hold", async () => (await readFile(join(master.home, "prestop.log"), "utf8")).includes("writes stay held"));
+  // Connected handlers get all but the last 25 s of the grace period.
+  const hook = master.preStop({ REDIS_HA_GRACE_S: "40", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  const isHeld = async () => (await readFile(join(master.home, "prestop.log"), "utf8")).includes("writes stay held");
+  await until("the hold", isHeld, 60_000);
   await replica.call("replicaof", "no", "one");
   const { log } = await hook;
   handlers.destroy();

@@ -128,7 +128,7 @@ describe("the shell functions", () => {
     const answers = Object.entries(pingAges).map(([from, ms]) => `1 m 6379 2 ${from} 2 5000 10000 1 ${ms}`);
     const stubs = [
       'HA_LOCAL=own named="m 6379" answers=$1',
-      "time_observation() { observed_s=99; }; majority() { :; }; role_of() { echo master; }; cli() { :; }",
+      "time_observation() { observed_s=99; }; majority() { :; }; role_of() { echo master; }; cli() { echo redis-ha uid=m; }",
       `sentinel_addresses() { printf '%s\\n' ${others}; }`,
     ];
     expect((await sh(`${stubs.join("; ")}; attach 2>&1`, [answers.join("\n")])).includes("attaching")).toBe(expected);

@@ -127,7 +127,7 @@ export async function startFakeApi(): Promise<FakeApi> {
     if (!wanted) return fail(422, "Invalid");
     const asked = wanted.metadata?.resourceVersion;
     if (asked !== undefined && asked !== existing.metadata?.resourceVersion) return fail(409, "Conflict");
-    return send(200, api.put(path, wanted));
+    return send(200, url.searchParams.has("dryRun") ? wanted : api.put(path, wanted));
   }
 
   await new Promise<void>((resolve) => api.server.listen(0, "127.0.0.1", resolve));
