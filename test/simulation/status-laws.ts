@@ -9,6 +9,8 @@ import { SERVICE, type SimGroup } from "./group.ts";
 import type { Plan } from "./plan.ts";
 
 const LOOK_MS = 500;
+/** A busy server can be free only between two looks. So while the status seems false, the Service is tried more often. */
+const CLOSER_LOOKS = 20;
 const LIMIT_MS = {
   /** the seconds of a change, in which the status may still say that the group takes writes */
   change: 10_000,
@@ -43,6 +45,7 @@ export class StatusLaws {
     world.schedule(LOOK_MS, () => this.#look());
     const works = this.#serviceTakesWrites();
     this.#falseSince = !works && this.#saysTakesWrites() ? (this.#falseSince ?? world.now) : undefined;
+    if (world.now - (this.#falseSince ?? world.now) > LIMIT_MS.change / 2) this.#lookCloser();
     if (world.now - (this.#falseSince ?? world.now) > LIMIT_MS.change)
       this.#broken(
         "TRUE",
@@ -52,6 +55,13 @@ export class StatusLaws {
     if (world.now - (this.#outageSince ?? world.now) > (this.#longestGapMs ?? Number.POSITIVE_INFINITY))
       this.#broken("SERVED", `the Service cannot move, and has taken no write for ${(this.#longestGapMs ?? 0) / 1000} s`);
     this.#told();
+  }
+
+  #lookCloser(): void {
+    for (let step = 1; step < CLOSER_LOOKS; step += 1)
+      this.#group.world.schedule((step * LOOK_MS) / CLOSER_LOOKS, () => {
+        if (this.#serviceTakesWrites()) this.#falseSince = undefined;
+      });
   }
 
   #serviceTakesWrites(): boolean {
