@@ -39,6 +39,7 @@ import { giveUp } from "./routing/give-up.ts";
 import { marks } from "./routing/marks.ts";
 import { route } from "./routing/route.ts";
 import { strayClients } from "./routing/stray-clients.ts";
+import { endlessFailover } from "./sentinels/endless-failover.ts";
 import { freedAddresses } from "./sentinels/freed-addresses.ts";
 import { lostPods, writeOff } from "./sentinels/lost-pods.ts";
 import { priorities } from "./sentinels/priorities.ts";
@@ -202,6 +203,11 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     policy: identity,
     does: "restarts a sentinel that has the identity of another one",
     everyRound: false,
+  },
+  {
+    policy: endlessFailover,
+    does: "restarts a sentinel whose failover waits for a promoted replica that is down",
+    everyRound: true,
   },
   {
     policy: freedAddresses,

@@ -46,6 +46,7 @@ export class PlainGroup {
   readonly #binary: ServerBinary;
   readonly #access: Access;
   readonly #processes: Running[] = [];
+  readonly #servers: Running[] = [];
   readonly #sentinels: Running[] = [];
   readonly #links: GroupLinks;
   /** what the sentinels' events say about a promotion that is under way */
@@ -127,6 +128,17 @@ export class PlainGroup {
     this.#sentinels[Number(member.pod.name.slice(-1)) - 1]?.signal(signal);
   }
 
+  signalRedis(member: MemberFact, signal: NodeJS.Signals): void {
+    this.#servers[Number(member.pod.name.slice(-1)) - 1]?.signal(signal);
+  }
+
+  /** Starts a sentinel again with the file that it has written, as the kubelet and the boot script do. */
+  async startSentinelAgain(member: MemberFact): Promise<void> {
+    const number = Number(member.pod.name.slice(-1));
+    await this.#sentinels[number - 1]?.ended;
+    this.#processes.push(this.#run(join(this.#folder, `sentinel-${number}`), ["--sentinel"]));
+  }
+
   async close(): Promise<void> {
     this.#links.close();
     for (const running of this.#processes) running.kill();
@@ -183,7 +195,9 @@ export class PlainGroup {
       ...(this.#access === "acl" ? [...acl, "masteruser follower", "masterauth follower-password"] : [`masterauth ${PASSWORD}`]),
       ...(number === 1 ? [] : [`replicaof ${this.#ip(1)} ${REDIS_PORT}`]),
     ];
-    this.#processes.push(await this.#start(`redis-${number}`, lines, []));
+    const server = await this.#start(`redis-${number}`, lines, []);
+    this.#processes.push(server);
+    this.#servers.push(server);
   }
 
   async #startSentinel(number: number): Promise<void> {
@@ -217,8 +231,12 @@ export class PlainGroup {
   async #start(name: string, lines: readonly string[], words: readonly string[]): Promise<Running> {
     const home = join(this.#folder, name);
     await mkdir(home);
+    await writeFile(join(home, "server.conf"), `${lines.join("\n")}\n`);
+    return this.#run(home, words);
+  }
+
+  #run(home: string, words: readonly string[]): Running {
     const file = join(home, "server.conf");
-    await writeFile(file, `${lines.join("\n")}\n`);
     return new Running(this.#binary.server, [file, ...words], home, { PATH: "/usr/bin:/bin" }, join(home, "log"));
   }
 }

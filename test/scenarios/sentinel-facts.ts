@@ -36,7 +36,8 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
   const deadEntries = (words.text("dead-peers") ?? "").split(",").filter((ip) => ip !== "");
   const others = group.sentinels.filter((one) => one.name !== pod.name && (knows?.includes(one.name) ?? true));
   const awaitsVotes = words.has("awaits-votes");
-  const runsFailover = words.has("electing") || awaitsVotes;
+  const promoted = words.text("promoted");
+  const runsFailover = words.has("electing") || awaitsVotes || promoted !== undefined;
   const stranger = words.text("stranger");
   const converted = words.has("converted") ? { awaitedMaster: address.ip } : {};
   const finds = (name: string): boolean => name !== kind && !words.has("no-replicas");
@@ -61,6 +62,7 @@ export function sentinelOf(pod: PodFact, line: string | null | undefined, group:
         .split(",")
         .filter((ip) => ip !== "")
         .map((ip) => ({ runId: "", ip, port: 6379, flags: ["s_down"] })),
+      ...(promoted === undefined ? [] : [{ ...address, runId: `run-${kind}`, flags: promoted === "down" ? ["s_down"] : [] }]),
       ...(stranger === undefined ? [] : [{ runId: "run-stranger", ip: stranger, port: 6379, flags: [], ...converted }]),
     ],
   };

@@ -405,3 +405,18 @@ outdated sentinels get the address of the lost master, so that they can report i
       sentinels: { a: a 8, b: d 7, c: d 7 }
       service: { selects: a, record: a epoch 8 }
       plan: ["hello to b: a epoch 8", "hello to c: a epoch 8"]
+
+a sentinel is restarted if its failover waits for a promoted replica that is down:
+  about: Sentinel never ends that failover
+  rounds:
+    - redis: { a: refused, b: timeout known, c: replica b 1000 down=1s }
+      sentinels: { a: b 8, b: timeout, c: b 8 promoted=up }
+      service: { selects: b, record: b epoch 8 }
+      plan: []
+    - at: 100ms
+      sentinels: { c: b 8 promoted=down }
+      plan: [restart the sentinel of c]
+      says: [SentinelConfigured]
+    - at: 200ms
+      when: it has not ended yet
+      plan: []

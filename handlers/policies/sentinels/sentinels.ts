@@ -130,7 +130,7 @@ function takeOverDeadVotes({ facts, found }: Context): Step {
   return restartSentinel(facts, late.member, message);
 }
 
-const restartSentinel = (facts: GroupFacts, member: MemberFact, message: string): Step => ({
+export const restartSentinel = (facts: GroupFacts, member: MemberFact, message: string): Step => ({
   actions: [{ kind: "restart-sentinel", member }],
   notices: [{ reason: REASON.SentinelConfigured, message }],
   memory: { sentinelRestartedAt: facts.at },
