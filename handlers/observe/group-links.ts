@@ -34,11 +34,8 @@ interface Outsider {
   readonly connection: OutsiderLink;
   /** the server accepts commands without a password */
   open: boolean;
-  /**
-   * the start time of the latest Kubernetes list request that returned this pod. The link shares this object, so the
-   * link sees each update of `at`
-   */
-  readonly listed: { at: number };
+  /** the latest Kubernetes list request that returned this pod. The link shares this object, so it sees each update */
+  readonly listed: { at: number; terminating: boolean };
 }
 
 /**
@@ -198,12 +195,13 @@ export class GroupLinks {
         const at = hasNoSandbox === true ? Number.NEGATIVE_INFINITY : listedAt;
         let outsider = this.#outsiders.get(pod.uid);
         if (outsider === undefined) {
-          const listed = { at };
+          const listed = { at, terminating: pod.terminating };
           const connection = new OutsiderLink(this.#openOutsider(pod, listed, undefined));
           outsider = { address: pod.address, connection, listed, open: this.#password === undefined };
           this.#outsiders.set(pod.uid, outsider);
         }
         outsider.listed.at = at;
+        outsider.listed.terminating = pod.terminating;
         const { connection, listed } = outsider;
         const tlsSecret = this.#tlsSecret;
         connection.choose(tlsSecret === undefined ? undefined : () => this.#openOutsider(pod, listed, tlsSecret));
@@ -314,7 +312,7 @@ export class GroupLinks {
   #openOutsider({ uid, address }: OutsiderPod, listed: Outsider["listed"], tlsSecret: string | undefined): Link {
     const { cpu, replies, wake } = this.#options;
     return new Link({
-      owner: listedOwner(uid, () => listed.at),
+      owner: listedOwner(uid, () => listed),
       host: address.ip,
       port: address.port,
       cpu,

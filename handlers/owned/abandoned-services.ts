@@ -115,7 +115,7 @@ export function isOutsider(pod: Pod): boolean {
 
 function listedOutsider(pod: Pod, listedAt: number): ListedOutsider {
   const { name, uid = "" } = pod.metadata ?? {};
-  return { name, address: outsiderOf(pod)?.address, owner: listedOwner(uid, () => listedAt) };
+  return { name, address: outsiderOf(pod)?.address, owner: listedOwner(uid, () => ({ at: listedAt })) };
 }
 
 /**

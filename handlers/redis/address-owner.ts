@@ -6,6 +6,7 @@ import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
+import { copyOf } from "../../model/text/short.ts";
 import { ADDRESS } from "../../model/timing.ts";
 import { flatFields } from "../observe/replies.ts";
 
@@ -23,17 +24,41 @@ export interface AddressOwner {
   readonly state: () => AddressState;
   /** the pod UID that the server's boot report must contain; absent for a server without one, such as a sentinel */
   readonly uid?: string;
+  /** gets the run ID of the server of each new connection; absent if `state` needs none */
+  readonly noteRunId?: (runId: string) => void;
+}
+
+/** The latest list request that returned a pod. */
+export interface Listing {
+  /** its start time */
+  readonly at: number;
+  readonly terminating?: boolean;
 }
 
 /**
  * Returns the AddressOwner for a pod that the handlers read with list requests and do not watch. The pod could end
- * unnoticed, so its state becomes "unknown" when `listedAt` is more than ADDRESS.listedMs ago.
- * @param listedAt returns the start time of the latest list request that returned this pod
+ * unnoticed, so its state becomes "unknown" when the listing is more than ADDRESS.listedMs old.
+ *
+ * Such a pod has no boot report. If another process answers at its address, that is either a restarted container or
+ * another pod. The state is then "unknown" until a later listing shows the pod, and not as terminating: the kubelet frees
+ * the address before it reports the end of a pod.
  */
-export const listedOwner = (uid: string, listedAt: () => number): AddressOwner => ({
-  uid,
-  state: () => (steadyNow() - listedAt() > ADDRESS.listedMs ? "unknown" : "held"),
-});
+export function listedOwner(uid: string, listing: () => Listing): AddressOwner {
+  let lastRunId: string | undefined;
+  let replacedAt: number | undefined;
+  return {
+    uid,
+    noteRunId(runId) {
+      if (lastRunId !== undefined && runId !== lastRunId) replacedAt = steadyNow();
+      lastRunId = runId;
+    },
+    state() {
+      const { at, terminating = false } = listing();
+      if (replacedAt !== undefined && at >= replacedAt && !terminating) replacedAt = undefined;
+      return replacedAt !== undefined || steadyNow() - at > ADDRESS.listedMs ? "unknown" : "held";
+    },
+  };
+}
 
 /**
  * Whether a link may connect without the risk of sending a password to the wrong pod. TLS is always safe, because the
@@ -62,7 +87,10 @@ const isOwnServer = new WeakMap<Redis, boolean>();
 export async function greet(redis: Redis, owner: AddressOwner | undefined): Promise<void> {
   const ping = redis.call("PING");
   const config = owner?.uid === undefined ? undefined : redis.call("CONFIG", "GET", BOOT_REPORT_PARAMETER);
-  const [answer, reply] = await Promise.allSettled([ping, config]);
+  const info = owner?.noteRunId === undefined ? undefined : redis.call("INFO", "server");
+  const [answer, reply, server] = await Promise.allSettled([ping, config, info]);
+  const runId = server.status === "fulfilled" ? /^run_id:(\S{1,64})/m.exec(String(server.value))?.[1] : undefined;
+  if (runId !== undefined) owner?.noteRunId?.(copyOf(runId));
   const text = reply.status === "fulfilled" ? flatFields(reply.value).get(BOOT_REPORT_PARAMETER) : undefined;
   const report = parseBootReport(text ?? "");
   if (report !== undefined) isOwnServer.set(redis, report.podUid === owner?.uid);

@@ -28,7 +28,7 @@ export async function askPlainServer(options: Options): Promise<TryPassword | un
 async function logIn({ cpu, replies }: Options, pod: OutsiderPod, listedAt: number, password: string): Promise<LinkState> {
   const ended = Promise.withResolvers<void>();
   const link = new Link({
-    owner: listedOwner(pod.uid, () => listedAt),
+    owner: listedOwner(pod.uid, () => ({ at: listedAt })),
     host: pod.address.ip,
     port: pod.address.port,
     cpu,

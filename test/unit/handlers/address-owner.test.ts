@@ -110,6 +110,34 @@ test("a link to an outsider connects only while its list is recent", async () =>
 });
 
 test.each([
+  ["the same process answers again", { isReplaced: false, terminating: true }, "OK"],
+  ["its container has restarted", { isReplaced: true, terminating: false }, "OK"],
+  ["another process answers while it terminates", { isReplaced: true, terminating: true }, "refused"],
+])("changing commands for an outsider, if %s", async (_, { isReplaced, terminating }, afterNextList) => {
+  const { links, port, server } = await setUp("redis", "held");
+  const outsider = { pod: "plain", uid: "plain", address: { ip: "127.0.0.1", port }, createdAt: 0, terminating: false };
+  await links.readOutsiders([outsider]);
+  const link = links.outsiderLinkAt(outsider.address)?.link;
+  await reaches(link, "up");
+  const connectionId = () =>
+    link?.call(["INFO", "stats"]).then((info) => /total_connections_received:\d+/.exec(String(info))?.[0]);
+  const first = await connectionId();
+  if (isReplaced) {
+    server.stop();
+    await reaches(link, "refused");
+    onTestFinished((await startServer(binary, port)).stop);
+    await reaches(link, "up");
+  } else {
+    await link?.call(["CLIENT", "KILL", "TYPE", "normal", "SKIPME", "no"]);
+    await vi.waitFor(async () => expect(await connectionId()).not.toBe(first));
+  }
+  const change = () => link?.call(CHANGE).catch(() => "refused");
+  expect(await change()).toBe(isReplaced ? "refused" : "OK");
+  await links.readOutsiders([{ ...outsider, terminating }]);
+  expect(await change()).toBe(afterNextList);
+});
+
+test.each([
   ["runs", "own", "Running", "10.0.0.1", ADDRESS.doubtMs, "held"],
   ["is outdated", "own", "Running", "10.0.0.1", ADDRESS.doubtMs + 1, "unknown"],
   ["has ended", "own", "Failed", "10.0.0.1", 0, "left"],
