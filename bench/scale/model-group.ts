@@ -116,7 +116,7 @@ export class ModelGroup {
           quorum: Math.floor(pods.length / 2) + 1,
           downAfter: 5000,
           failoverTimeout: 10_000,
-          parallelSyncs: 1,
+          parallelSyncs: pods.length - 1,
           configEpoch: 1,
           leaderEpoch: 1,
           replicas: others(master.ip).map((pod) => ({ ip: pod.ip, port: REDIS_PORT })),

@@ -17,8 +17,10 @@ export type Order =
 
 /** The interval at which the simulated clocks in `running` advance. */
 const STEP_MS = 10;
-/** The simulated time that the servers of a new or repaired group get to find each other, in ms. */
-const SETTLE_MS = { start: 2500, repair: 12_000 } as const;
+/** The simulated time that the servers of a new, reconfigured or repaired group get to find each other, in ms. */
+const SETTLE_MS = { start: 2500, command: 2500, repair: 12_000 } as const;
+/** The commands after which servers connect to each other anew. With a stopped clock they never would. */
+const DISCONNECTS = /^(SENTINEL (SET|RESET|CONFIG)|CLIENT KILL|REPLICAOF)\b/;
 /** Fields of a real sentinel's reply about one server. `completion` pads the simulated replies with them. */
 const SENTINEL_FIELDS = [
   ...["link-pending-commands", "0", "link-refcount", "1", "last-ping-sent", "0", "last-ok-ping-reply", "312"],
@@ -29,7 +31,7 @@ const SENTINEL_FIELDS = [
 /** The groups by name. Each has its own `World`, and so its own simulated clock. */
 const groups = new Map<string, { readonly group: ModelGroup; readonly world: World }>();
 /**
- * Maps each running simulated clock to its stop time. A group's clock runs only during a fault and its repair, because
+ * Maps each running simulated clock to its stop time. A group's clock runs only while something changes, because
  * the pings of 3,000 sentinels would need a whole core. A group with a stopped clock still replies to commands.
  */
 const running = new Map<World, number>();
@@ -62,7 +64,13 @@ function completion({ info, settings }: RealReplies): Complete {
 async function start(plans: readonly GroupPlan[], complete: Complete): Promise<void> {
   for (const [seed, plan] of plans.entries()) {
     const world = new World(seed + 1);
-    const group = new ModelGroup(new Network(world), plan, (server) => listen(server, complete));
+    const answer: Complete = (command, reply) => {
+      const [name, second] = command;
+      if (DISCONNECTS.test(`${name} ${second}`))
+        running.set(world, Math.max(running.get(world) ?? 0, world.now + SETTLE_MS.command));
+      return complete(command, reply);
+    };
+    const group = new ModelGroup(new Network(world), plan, (server) => listen(server, answer));
     groups.set(plan.name, { group, world });
     await Promise.all([group.listening, world.run(SETTLE_MS.start)]);
   }
