@@ -6,6 +6,7 @@
 import type { CarriedRecord } from "./adoption/carried.ts";
 import type { Comparison, Workload } from "./adoption/comparison.ts";
 import type { UserServiceFacts } from "./adoption/services.ts";
+import type { AdvisedWorkload } from "./advice/kubectl.ts";
 import type { ArchiverStatus } from "./archive/archiver.ts";
 import type { Restoration } from "./archive/restore.ts";
 import type { Unread } from "./lookup.ts";
@@ -419,6 +420,8 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserS
   readonly userRecord?: UserRecord | undefined;
   /** the `PodFact.revision` of the workload's template; read only while the pods declare different users */
   readonly currentRevision?: string | Unread | undefined;
+  /** read only while the password is optional, or while logins are refused after that */
+  readonly passwordWorkloads?: readonly AdvisedWorkload[] | Unread | undefined;
   /** the group's servers ask for a password */
   readonly hasPassword?: boolean;
   /** absent: no pod has had separate users, or this process does not lead */

@@ -23,6 +23,7 @@ export const ANNOTATION = {
   container: `${PREFIX}container`,
   port: `${PREFIX}port`,
   auth: `${PREFIX}auth`,
+  authOptional: `${PREFIX}auth-optional`,
   users: `${PREFIX}users`,
   usersFrom: `${PREFIX}users-from`,
   masterService: `${PREFIX}master-service`,
@@ -135,6 +136,8 @@ export const LEADS_TO = { key: `${PREFIX}leads-to`, master: "master", allPods: "
 
 /** The webhook writes this on a workload that ran a plain Redis (webhook/workload/adoption-record.ts). */
 export const ADOPTED = `${PREFIX}adopted`;
+/** On a workload with `auth-optional`: what its pods had before, "none" or "required". The webhook writes it. */
+export const AUTH_BEFORE = `${PREFIX}auth-before`;
 
 /** The keys of a pool of claims (model/volumes/pool.ts). */
 export const POOL = {
@@ -285,6 +288,8 @@ export const ENV = {
   instance: "REDIS_HA_INSTANCE",
   /** absent with auth: none */
   password: "REDIS_HA_PASSWORD",
+  /** "yes": the servers have the password, but do not demand it */
+  passwordOptional: "REDIS_HA_PASSWORD_OPTIONAL",
   /** with auth: container: where the password was found */
   passwordSource: "REDIS_HA_PASSWORD_SOURCE",
   /** the password of redis-ha's own users; absent or empty: the group has only the user `default` */
@@ -397,6 +402,8 @@ export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;
 export const TLS_REPLICATION = "tls-replication";
 /** The Redis parameter of the port with TLS. A server of a group without TLS may have it as a second port. */
 export const TLS_PORT = "tls-port";
+/** The user as which a replica logs in to its master. */
+export const MASTER_USER = "masteruser";
 
 /**
  * The Redis parameter that carries the boot report (model/servers/boot-report.ts). This parameter takes any text, has no effect

@@ -16,6 +16,8 @@ export const REASON = {
   PasswordChanging: "PasswordChanging",
   PasswordChanged: "PasswordChanged",
   PasswordNotChanged: "PasswordNotChanged",
+  PasswordOptional: "PasswordOptional",
+  LoginsRefused: "LoginsRefused",
   UsersChanged: "UsersChanged",
   GroupCertificateRenewed: "GroupCertificateRenewed",
   GroupCertificateStale: "GroupCertificateStale",
@@ -220,6 +222,8 @@ const CAUSES: readonly Reason[] = [
   REASON.CannotSave,
   REASON.WritesAtReplica,
   REASON.ScriptsMissing,
+  REASON.PasswordOptional,
+  REASON.LoginsRefused,
   REASON.CopyFailed,
   REASON.CopyPostponed,
   REASON.ObjectNotWritten,
@@ -228,7 +232,7 @@ const CAUSES: readonly Reason[] = [
   REASON.RightsMissing,
 ];
 
-/** The Warnings about a stall, a kill, a limit or a refused write. `doctor` and the list of `status` repeat their messages. */
+/** The Warnings about a stall, a kill, a limit, a refusal or an open group. `doctor` and the list of `status` repeat their messages. */
 export const NAMES_A_CAUSE: ReadonlySet<string> = new Set<Reason>(CAUSES);
 
 /** The Events of these reasons have the type Warning. */

@@ -27,8 +27,8 @@ export { GIVE_UP, SWEEP } from "./timing/node-agent.ts";
 export { LEADERSHIP, LEAVING, ROUTINE } from "./timing/rounds.ts";
 // The wait for kube-proxy, the patch of the master Service, and the disconnection of clients.
 export { PROXIES, ROUTING } from "./timing/routing.ts";
-// Reads of Secrets, and changes of certificates.
-export { CERTIFICATES, SECRETS } from "./timing/secrets.ts";
+// Reads of Secrets, changes of certificates, and refused logins.
+export { CERTIFICATES, LOGINS, SECRETS } from "./timing/secrets.ts";
 // When the status says that writes fail, and how long an adoption lasts in it.
 export { STATUS } from "./timing/status.ts";
 // A planned change of master: hand-over, adoption and release. Also the fence of a second master.

@@ -16,7 +16,7 @@ if [ -n "$HA_SYSTEM_PASSWORD" ]; then
   export REDISCLI_AUTH="$HA_SYSTEM_PASSWORD" VALKEYCLI_AUTH="$HA_SYSTEM_PASSWORD"
   set -- --user "$HA_SYSTEM_USER"
 fi
-exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" "$@" --rdb -`);
+exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" --user default "$@" --rdb -`);
 
 const IF_NO_ROOM = `If it lacked the memory for a fork, the Event ${REASON.CopyBrokenOff} of the master Service has a command that makes room`;
 

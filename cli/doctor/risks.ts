@@ -196,19 +196,28 @@ function sharedClaim({ name, redis }: GroupPods): Finding[] {
 function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
   const { name } = group;
   const answers = printedPodsOf(facts, group).flatMap(({ hasPassword }) => hasPassword ?? []);
-  const isOpen = answers.length > 0 ? answers.includes(false) : fact.settings.auth.kind === "none";
+  const isOpen = answers.length > 0 ? answers.includes(false) : fact.settings.auth.kind === "none" || fact.settings.authOptional;
   if (!isOpen) return [];
   const exposing = exposingServices(facts, group);
   if (exposing.length > 0) {
     const message = `${name} has no password, and is open outside the cluster through Service ${exposing.join(", ")}. Whoever reaches that address can read and delete all data`;
     return [{ ...finding("warning", "data", message, ADVICE.readAboutClosingService()), isUrgent: true }];
   }
+  const owners = new Map([...group.redis.map(({ pod }) => pod), ...group.sentinels].map((pod) => [ownerOf(facts, pod), pod]));
+  const workloads = [...owners.values()].map((pod) => advisedWorkload(facts, pod));
+  if (group.redis.some((one) => one.fact.settings.authOptional)) {
+    // The check `causes` repeats what the handlers say.
+    if (statusOf(facts, group)?.notices.some(({ reason }) => reason === REASON.PasswordOptional)) return [];
+    const optional = workloads.filter(({ annotations }) => annotations?.template[ANNOTATION.authOptional] === "true");
+    const advice = optional.length === workloads.length ? ADVICE.demandPassword(optional) : ADVICE.readAboutPasswordChange();
+    return [finding("warning", "data", `${name} is still open to everybody, because its password is optional`, advice)];
+  }
   return [
     finding(
       "warning",
       "data",
       `${name} has no password. Every client in the network can write, and another Redis that gets the address of one of its deleted pods can lose its data`,
-      ADVICE.readAboutAddingPassword(),
+      ADVICE.addOptionalPassword(workloads),
     ),
   ];
 }

@@ -10,7 +10,7 @@ import { keyOf, objectOf } from "./keys-in-files.ts";
 
 const NONE: Foreseen = {
   kind: "warns",
-  text: `the group has no password, and adding one later needs a stop of the group. To add one now, also set ${ANNOTATION.auth}=secret:NAME/KEY, which locks out the clients that do not send it`,
+  text: `the group has no password. It can gain one later without a stop, through ${ANNOTATION.authOptional} (docs/password.md)`,
 };
 const passwordIn = (where: string): Foreseen => ({ kind: "changes", text: `clients log in with the password in ${where}` });
 const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
@@ -20,10 +20,11 @@ const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
 
 export async function passwordOutlook(
   server: ServerInPod,
-  { auth, cluster }: GroupSettings,
+  { auth, authOptional, cluster }: GroupSettings,
   objects: readonly JsonObject[],
 ): Promise<Foreseen[]> {
   if (auth.kind === "none") return [NONE];
+  if (authOptional) return [{ kind: "warns", text: "the password is optional, so the group is open to everybody" }];
   if (auth.kind === "generated") return [passwordIn(`the new Secret ${secretName(cluster)}`)];
   if (auth.kind === "container") return [await ofContainer(server, objects)];
   return [ofSecret({ kind: "Secret", name: auth.name, key: auth.key, optional: false }, objects)];

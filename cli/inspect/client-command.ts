@@ -38,7 +38,7 @@ export const clientInPod = (args: readonly string[]): string[] =>
   withBootScripts(
     `${REQUIRE_CLIENT}
 export REDISCLI_HISTFILE=/dev/null VALKEYCLI_HISTFILE=/dev/null
-exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" "$@"`,
+exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" --user default "$@"`,
     args,
   );
 

@@ -113,9 +113,13 @@ check_replies() {
   login=${login%%ANONYMOUS*}
   advice="user default on #SHA256 ~* &* +@all"
   hash="SHA256 is the output of: kubectl -n ${HA_GROUP%%.*} get secret ${REDIS_HA_CLUSTER:-${HA_GROUP#*.}}-redis-ha -o jsonpath='{.data.password}' | base64 -d | sha256sum (if the annotation redis-ha.io/auth names another Secret and key, use those)"
-  case ${REDIS_HA_PASSWORD:+password}:$anonymous in
+  case ${HA_OPEN_USER_LINE:+optional }${REDIS_HA_PASSWORD:+password}:$anonymous in
+  optional*:*OK*) ;;
+  optional*)
+    die "refused: $where gives the user 'default' a password, so the annotation redis-ha.io/auth-optional cannot open this server. Replace the passwords in that rule by the word nopass, or remove the annotation"
+    ;;
   password:*OK*)
-    die "refused: $where leaves the user 'default' without a password, so this server would be open to any client. If the clients send no password, set the annotation redis-ha.io/auth to none. The other way locks out such clients. Add or change this line: $advice -- $hash"
+    die "refused: $where leaves the user 'default' without a password, so this server would be open to any client. If the clients send no password, set the annotation redis-ha.io/auth to none, or redis-ha.io/auth-optional to true. The other way locks out such clients. Add or change this line: $advice -- $hash"
     ;;
   :*OK*) ;;
   :*)

@@ -248,6 +248,11 @@ our_lines() {
     if [ -n "$HA_SYSTEM_PASSWORD" ]; then
       user_lines "$HA_APPLICATION_RULES"
       replication_lines
+    elif [ -n "$HA_OPEN_USER_LINE" ]; then
+      line "masterauth $password"
+      echo 'masteruser default'
+      # acl.sh checks that the user's own rules leave the server open.
+      [ "${default_user_source:-requirepass}" != requirepass ] || line "$HA_OPEN_USER_LINE"
     else
       line "masterauth $password"
       echo 'masteruser ""'

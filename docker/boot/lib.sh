@@ -44,6 +44,9 @@ if [ -n "${REDIS_HA_PASSWORD:-}" ]; then
   export REDISCLI_AUTH VALKEYCLI_AUTH
 fi
 
+# With the annotation `redis-ha.io/auth-optional` the servers have the password, but let everybody in.
+HA_OPEN_USER_LINE=${REDIS_HA_PASSWORD_OPTIONAL:+user default on nopass ~* &* +@all}
+
 log() { printf 'redis-ha: %s\n' "$*" >&2; }
 
 # The kubelet copies this file into the pod's status. The handlers read it there and report it as an Event.
@@ -165,9 +168,10 @@ cli() {
   run_cli "$@"
 }
 
+# An open server accepts a password only with a user name. A later --user replaces this one.
 run_cli() {
   # shellcheck disable=SC2086 # words without spaces
-  limited "$cli_seconds" "$HA_CLI" $HA_CLI_TLS -h "$cli_host" -p "$cli_port" "$@" </dev/null 2>/dev/null
+  limited "$cli_seconds" "$HA_CLI" $HA_CLI_TLS -h "$cli_host" -p "$cli_port" --user default "$@" </dev/null 2>/dev/null
 }
 
 # True if a server answers at the placeholder address, with or without TLS.
@@ -338,10 +342,10 @@ role_of() {
 }
 
 # is_group_master HOST PORT: true if the server there is a master, and no plain Redis that has got the address of a former
-# one. A replica of that server would lose its data. With a password, no replica can sync from such a server.
+# one. A replica of that server would lose its data. With a required password, no replica can sync from such a server.
 is_group_master() {
   [ "$(role_of "$1" "$2")" = master ] || return 1
-  [ -z "${REDIS_HA_PASSWORD:-}" ] || return 0
+  [ -z "${REDIS_HA_PASSWORD:-}" ] || [ -n "$HA_OPEN_USER_LINE" ] || return 0
   cli 1 "$1" "$2" config get syslog-ident | grep -q '^redis-ha uid='
 }
 

@@ -22,7 +22,8 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
   if (link === undefined) return refused(`redis-ha is not connected to ${action.to.ip}`);
   const source = context.links.anyLinkAt(action.from);
   const member = memberAt(context, action.to)?.pod;
-  const withoutPassword = context.links.outsiderLinkAt(action.from)?.open ?? context.links.password === undefined;
+  const isGroupOpen = context.links.password === undefined || memberAt(context, action.from)?.pod.settings.authOptional === true;
+  const withoutPassword = context.links.outsiderLinkAt(action.from)?.open ?? isGroupOpen;
   try {
     // A replica whose master is gone refuses to serve other replicas, so promote the source first.
     if (action.promoteSource === true) {

@@ -34,7 +34,7 @@ import { type NodeFacts, withNode } from "../watch/nodes.ts";
 import { podFact } from "../watch/pod-fact.ts";
 import type { ProxyWatch } from "../watch/proxy-watch.ts";
 import { rivalsOf } from "../watch/rivals.ts";
-import { settingsPod, withLastValid } from "../watch/valid-settings.ts";
+import { settingsPod, withLastValid, withOptionalPassword } from "../watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "../watch/workload-refs.ts";
 
 /** The watches and caches that all groups share. */
@@ -106,7 +106,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     const newest = settingsPod(facts());
     // Use the group name from the pod's spec (`groupOf` in watch/pod-spec.ts). Ignore the name in the annotation,
     // because users can change an annotation on a running pod.
-    if (newest !== undefined) lastSettings = { ...newest.settings, cluster };
+    if (newest !== undefined) lastSettings = { ...withOptionalPassword(newest.settings, facts()), cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);
     return lastSettings;
   });

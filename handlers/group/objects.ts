@@ -176,7 +176,9 @@ export class GroupObjects {
       if (source.leading() && (isReleasing || !allTerminating)) {
         const wanted = isReleasing ? openForOutsiders(settings) : settings;
         const handlers = handlersPeers(handlersNamespace, group.namespace);
-        this.#networkPolicy.keep(networkPolicyChanges(source.networkPolicies(), wanted, handlers, this.#masterService));
+        this.#networkPolicy.keep(
+          networkPolicyChanges(source.networkPolicies(), wanted, handlers, this.#masterService, before?.members),
+        );
         this.#keepTraffic(pods, settings, before?.outsiders ?? []);
       }
       this.#problem = undefined;

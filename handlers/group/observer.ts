@@ -200,7 +200,7 @@ export class Observer {
       nodes: source.nodes?.(),
       secretUsers: leading ? this.#secretUsers.of(members) : undefined,
       givenUsers: leading && hasHadSeparateUsers ? givenUsers(members, links) : undefined,
-      hasPassword: links.password !== undefined,
+      hasPassword: links.password !== undefined && read.settings.authOptional !== true,
       followers: source.followers?.() ?? [],
       serviceFlaw: service && unusable(service, source.pods()),
       failedWrites: failedWrites?.lasting() ?? [],

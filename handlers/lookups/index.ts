@@ -7,6 +7,7 @@ import { lookUpArgoDrift } from "./argo-drift.ts";
 import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
+import { lookUpPasswordWorkloads } from "./password-workloads.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
 import { lookUpRehearsal } from "./rehearsal.ts";
 import { lookUpServiceCandidates } from "./service-candidates.ts";
@@ -33,6 +34,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   scale: lookUpScale,
   // While pods declare different ACL users: is that a rollout or a rollback?
   currentRevision: lookUpCurrentRevision,
+  // While the password is optional, or logins are refused after that: which command takes the next step?
+  passwordWorkloads: lookUpPasswordWorkloads,
   // While a server outside the group replicates from it: whose pod is that?
   foreignReplicas: lookUpForeignReplicas,
   // When a pod stands still or was killed: what does the kubelet say?

@@ -118,7 +118,7 @@ function controllingDeployment(metadata: Metadata): WorkloadFact["deployment"] {
 
 function annotationsForAdvice(metadata: Metadata): Record<string, string> {
   const kept: Record<string, string> = {};
-  for (const key of [ANNOTATION.cluster, ANNOTATION.injectedResources]) {
+  for (const key of [ANNOTATION.cluster, ANNOTATION.injectedResources, ANNOTATION.auth, ANNOTATION.authOptional]) {
     const value = metadata?.annotations?.[key];
     if (value !== undefined) kept[key] = short(value, MAX_NAME_LENGTH);
   }

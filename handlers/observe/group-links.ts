@@ -7,6 +7,7 @@ import type { Address, MemberFact, OutsiderFact, PodFact, SentinelFact } from ".
 import { sizeOf } from "../../model/limits/size.ts";
 import { sameAddress } from "../../model/members.ts";
 import { SENTINEL_PORT } from "../../model/names.ts";
+import { mayBeOpen } from "../../model/settings/annotation-values.ts";
 import { hasArchiver } from "../../model/settings/archive-settings.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { type AddressOwner, type AddressState, listedOwner } from "../redis/address-owner.ts";
@@ -337,7 +338,7 @@ export class GroupLinks {
     };
     const { cpu, replies, wake } = this.#options;
     const owner = { state: () => this.#options.addressState?.(pod) ?? "held" };
-    return { host: ip, owner, passwords, cpu, replies, onChange: wake, ...tls };
+    return { host: ip, owner, passwords, namesUser: mayBeOpen(pod.settings), cpu, replies, onChange: wake, ...tls };
   }
 
   #open(pod: PodFact, ip: string): Member {

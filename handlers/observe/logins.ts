@@ -29,7 +29,9 @@ export async function readAllLogins(
   groupHashes: readonly string[],
 ): Promise<ServerLogins | undefined> {
   const answers = (await Promise.all(members.map((member) => readLogins(member, links, groupHashes)))).flat();
-  const logins = answers.filter((login) => login !== undefined);
+  const answered = answers.filter((login) => login !== undefined);
+  // A server that has started without a password gets none: with `masterauth` alone it could not follow an open master.
+  const logins = answered.filter(({ startedWith }) => startedWith !== hashOf(""));
   // A sentinel does not repeat a refused login by itself. So if a server refuses its password, forget that it has been set:
   // the next plan then sets it again, which reconnects the sentinel.
   const managed = logins.filter(({ userDecides }) => !userDecides);
@@ -38,7 +40,7 @@ export async function readAllLogins(
     if (link !== undefined && uses !== undefined && managed.some(({ accepts }) => !accepts.includes(uses)))
       authPasses.delete(link);
   }
-  return answers.length === 0 ? undefined : { logins, complete: logins.length === answers.length };
+  return answers.length === 0 ? undefined : { logins, complete: answered.length === answers.length };
 }
 
 /**

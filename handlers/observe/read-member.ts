@@ -4,9 +4,10 @@ import { steadyNow } from "../../model/clock.ts";
 import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import { missedAnswer } from "../../model/members.ts";
-import { BOOT_REPORT_PARAMETER, TLS_PORT, TLS_REPLICATION } from "../../model/names.ts";
+import { BOOT_REPORT_PARAMETER, MASTER_USER, TLS_PORT, TLS_REPLICATION } from "../../model/names.ts";
 import { withFirstRewrite } from "../../model/servers/data-state.ts";
 import { GUARD_REPORT_PARAMETER } from "../../model/servers/guard.ts";
+import { type GroupSettings, limitsClients } from "../../model/settings/settings.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { STOP_PARAMETER, withStopping } from "../model/stopping.ts";
 import { LinkError } from "../redis/calls.ts";
@@ -43,12 +44,16 @@ const CONFIG_NAMES = [
   ...SAVING,
   GUARD_REPORT_PARAMETER,
   STOP_PARAMETER,
+  MASTER_USER,
 ];
 
-/** An adopted server in a group without TLS may have a second port with TLS (policies/services/search.ts). */
-function tlsParameters({ tlsSecret, adoption }: Member["pod"]["settings"]): string[] {
-  if (tlsSecret !== undefined) return [TLS_REPLICATION];
-  return adoption === undefined ? [] : [TLS_PORT];
+/**
+ * A server in a group without TLS may have a second port with TLS. Its Services (policies/services/search.ts) and the
+ * NetworkPolicy need to know it.
+ */
+function tlsParameters(settings: GroupSettings): string[] {
+  if (settings.tlsSecret !== undefined) return [TLS_REPLICATION];
+  return settings.adoption !== undefined || limitsClients(settings) ? [TLS_PORT] : [];
 }
 
 /**

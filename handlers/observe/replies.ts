@@ -20,7 +20,8 @@ const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_key
 const OOM_ERRORS = "errorstat_OOM";
 const READONLY_ERRORS = "errorstat_READONLY";
 const NOSCRIPT_ERRORS = "errorstat_NOSCRIPT";
-const USED_ERRORS: readonly string[] = [`${OOM_ERRORS}:`, `${READONLY_ERRORS}:`, `${NOSCRIPT_ERRORS}:`];
+const LOGIN_ERRORS: readonly string[] = ["errorstat_NOAUTH", "errorstat_WRONGPASS"];
+const USED_ERRORS: readonly string[] = [OOM_ERRORS, READONLY_ERRORS, NOSCRIPT_ERRORS, ...LOGIN_ERRORS].map((name) => `${name}:`);
 
 const POLICY = /^[a-z-]{1,20}$/;
 
@@ -385,6 +386,9 @@ export const isMasterRole = (reply: unknown): boolean => Array.isArray(reply) &&
 export function usageOf(info: ReadonlyMap<string, string>, number: (text: string | undefined) => number): Usage {
   const of = (name: string): number => number(info.get(name));
   const policy = info.get("maxmemory_policy") ?? "";
+  const refusedLogins = LOGIN_ERRORS.reduce((sum, name) => sum + number(info.get(name)?.slice("count=".length)), 0);
+  // A replica sends one PING before it logs in.
+  const loginErrors = refusedLogins - of("sync_full") - of("sync_partial_ok");
   return {
     bytes: Math.max(of("used_memory"), of("used_memory_rss")),
     dataBytes: of("used_memory") - of("mem_not_counted_for_evict"),
@@ -401,6 +405,7 @@ export function usageOf(info: ReadonlyMap<string, string>, number: (text: string
       noScriptErrors: number(info.get(NOSCRIPT_ERRORS)?.slice("count=".length)),
       loadedScripts: of("number_of_cached_scripts") + of("evicted_scripts"),
     }),
+    ...(loginErrors !== 0 && { loginErrors }),
     enforced: {
       maxmemory: number(info.get(OOM_ERRORS)?.slice("count=".length)),
       maxclients: of("rejected_connections"),

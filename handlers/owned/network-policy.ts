@@ -1,14 +1,15 @@
 /**
  * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
  * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods, and the
- * archiver's only to redis-ha. A mesh's tunnel counts as a port of Redis.
+ * archiver's only to redis-ha. A second port for TLS and a mesh's tunnel count as ports of Redis.
  * The policy does not change access to other TCP and UDP ports.
  */
 
 import { selects } from "../../kube/selector.ts";
 import type { NetworkPolicy, Pod } from "../../kube/types.ts";
 import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";
-import type { GroupId, ServiceFact } from "../../model/facts.ts";
+import type { GroupId, MemberFact, ServiceFact } from "../../model/facts.ts";
+import { lastAnswer } from "../../model/members.ts";
 import {
   ANNOTATION,
   GUARD_PORT,
@@ -18,6 +19,7 @@ import {
   networkPolicyName,
   OWN_LABELS,
   SENTINEL_PORT,
+  TLS_PORT,
 } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { hasArchiver } from "../../model/settings/archive-settings.ts";
@@ -99,8 +101,14 @@ export function handlersPeers(system: string, namespace: string): object[] {
  * The spec of the group's NetworkPolicy.
  * @param handlers see `handlersPeers`
  * @param isolated whether another ingress policy selects the pods
+ * @param furtherPorts see `furtherRedisPorts`
  */
-export function networkPolicySpec(settings: GroupSettings, handlers: readonly object[], isolated: boolean): object {
+export function networkPolicySpec(
+  settings: GroupSettings,
+  handlers: readonly object[],
+  isolated: boolean,
+  furtherPorts: readonly number[] = [],
+): object {
   const { cluster, networkPolicy, port } = settings;
   const own = { matchLabels: { [LABEL.cluster]: cluster } };
   const policyTypes = ["Ingress"];
@@ -109,7 +117,8 @@ export function networkPolicySpec(settings: GroupSettings, handlers: readonly ob
     networkPolicy === "labelled"
       ? { matchLabels: { [LABEL.client]: cluster } }
       : { matchExpressions: [{ key: LABEL.cluster, operator: "DoesNotExist" }] };
-  const groupPorts = [...new Set([port, SENTINEL_PORT, ...TUNNEL_PORTS])];
+  const usualPorts = [port, SENTINEL_PORT, ...TUNNEL_PORTS];
+  const groupPorts = [...new Set([...usualPorts, ...furtherPorts.toSorted((a, b) => a - b)])];
   const toRedis = {
     from: [{ podSelector: own }, ...handlers, { podSelector: clients }],
     ports: groupPorts.map((port) => ({ protocol: "TCP", port })),
@@ -126,6 +135,21 @@ export function networkPolicySpec(settings: GroupSettings, handlers: readonly ob
 }
 
 /**
+ * The second ports of the servers, as they report them, because a configuration file can set one. While a server has not
+ * answered, the ports that the policy limits now stay limited.
+ * @param members undefined: the servers were not read yet
+ */
+function furtherRedisPorts(members: readonly MemberFact[] | undefined, managed: NetworkPolicy | undefined): number[] {
+  const servers = members?.filter(({ pod }) => pod.hasRedis && !pod.ended && pod.settings.tlsSecret === undefined);
+  const reported = servers?.map((member) => lastAnswer(member)?.parameters[TLS_PORT]);
+  const isComplete = reported !== undefined && members?.length !== 0 && !reported.includes(undefined);
+  const [toRedis] = (managed?.spec as { ingress?: { ports?: { port?: unknown }[] }[] } | undefined)?.ingress ?? [];
+  const limited = isComplete ? [] : (toRedis?.ports ?? []).map(({ port }) => port);
+  const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port <= LAST_PORT;
+  return [...(reported ?? []), ...limited].map(Number).filter(isPort);
+}
+
+/**
  * Returns the change that the policy needs, or an empty array if there is nothing to write. Returns undefined if the
  * policies or the master Service (`owner`) are not known.
  */
@@ -134,11 +158,12 @@ export function networkPolicyChanges(
   settings: GroupSettings,
   handlers: readonly object[],
   owner: ServiceFact | undefined,
+  members?: readonly MemberFact[],
 ): OwnedChange[] | undefined {
   if (owner === undefined || unknown) return undefined;
   if (taken || (managed === undefined && !limitsClients(settings))) return [];
   const alone = !isolated();
-  const spec = networkPolicySpec(settings, handlers, !alone);
+  const spec = networkPolicySpec(settings, handlers, !alone, furtherRedisPorts(members, managed));
   if (managed !== undefined && same(managed.spec, spec)) return [];
   const name = networkPolicyName(settings.cluster);
   const others = alone ? "other ports stay open" : "other NetworkPolicies of the namespace apply to the other ports";

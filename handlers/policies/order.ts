@@ -50,6 +50,7 @@ import { furtherServices } from "./services/further-services.ts";
 import { handover } from "./switchover/handover.ts";
 import { unfinished } from "./switchover/unfinished.ts";
 import { copyUsers, restoreUsers } from "./users/copy-users.ts";
+import { optionalPassword } from "./users/optional-password.ts";
 import { passwordChange } from "./users/password-change.ts";
 import { separateUsers } from "./users/separate-users.ts";
 import { foreignServers } from "./workloads/foreign-servers.ts";
@@ -282,6 +283,11 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   {
     policy: passwordChange,
     does: "makes all servers accept a new password, use it, and at last refuse the former one",
+    everyRound: true,
+  },
+  {
+    policy: optionalPassword,
+    does: "lets pods with a required password follow an open master, and reports an open group or refused logins",
     everyRound: true,
   },
   {

@@ -4,6 +4,7 @@
  */
 
 import { Redis } from "ioredis";
+import { DEFAULT_USER } from "../../model/users/acl-users.ts";
 import type { ReplyMemory } from "../limits/reply-memory.ts";
 import type { AddressOwner } from "./address-owner.ts";
 import { KEEP_ALIVE_MS, type Peer, type TlsConnector } from "./charged-socket.ts";
@@ -23,6 +24,8 @@ export interface Endpoint extends Peer {
    * because the password may change. If it is absent or returns [], no password is sent.
    */
   readonly passwords?: () => readonly Credential[];
+  /** true: a password is sent with the name `default`. Only then a server that demands none accepts it */
+  readonly namesUser?: boolean;
   /**
    * Returns the TLS connector. It is called for each connection attempt, because certificates are renewed. While the
    * certificate is not available, it returns undefined and no connection is made. It is absent for a server without
@@ -53,7 +56,7 @@ export const timeLimitMs = ({ tls }: Endpoint, ms: number): number => (tls === u
  * @param credential the login data. If it is undefined, the client does not log in
  */
 export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credential: Credential | undefined): Redis | undefined {
-  const { host, port, cpu, memory, name } = endpoint;
+  const { host, port, cpu, memory, name, namesUser } = endpoint;
   const tls = endpoint.tls?.();
   if (endpoint.tls !== undefined && tls === undefined) return undefined;
   const target = { host, port, cpu, memory, disconnectMs: DISCONNECT_MS, ...(tls === undefined ? {} : { tls }) };
@@ -61,7 +64,7 @@ export function newClient(endpoint: Endpoint, connectTimeoutMs: number, credenti
     host,
     port,
     ...checkedConnector({ target, client: () => client }),
-    ...(typeof credential === "string" ? { password: credential } : credential),
+    ...(typeof credential === "string" ? { password: credential, ...(namesUser && { username: DEFAULT_USER }) } : credential),
     connectionName: name,
     protocol: 2,
     lazyConnect: true,

@@ -79,7 +79,7 @@ export class PasswordCopy {
       throw new UnknownPassword(`the password in ${found.where} has more than ${PASSWORDS.bytes} bytes`);
     if (inUse !== undefined && (inUse === "") !== (found.password === ""))
       throw new UnknownPassword(
-        `the server's password was ${inUse === "" ? "added" : "removed"}, but pods with and without one cannot replicate from each other (docs/annotations.md, "The password")`,
+        `the server's password was ${inUse === "" ? "added" : "removed"}, but pods with and without one cannot replicate from each other (docs/password.md, "Add a password to a running group")`,
       );
     this.#notifier.clear(REASON.PasswordNotChanged, this.#name);
     return found;

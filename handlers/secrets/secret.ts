@@ -169,7 +169,8 @@ export class GroupSecret {
 
   /** The password that running pods need ("": none); undefined if the group is free to take any. */
   #inUse(pods: readonly PodFact[]): string | undefined {
-    return this.#known !== undefined && pods.some(({ started, ended }) => started && !ended) ? (this.value ?? "") : undefined;
+    const isNeeded = pods.some(({ started, ended, settings }) => started && !ended && settings.authOptional !== true);
+    return this.#known !== undefined && isNeeded ? (this.value ?? "") : undefined;
   }
 
   async #take(key: string, value: string | undefined): Promise<true> {

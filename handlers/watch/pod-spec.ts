@@ -31,7 +31,7 @@ export function groupOf(pod: Pod): string | undefined {
 export function withFixedSettings(pod: Pod, annotated: GroupSettings): GroupSettings {
   const inSpec = settingsInSpec(pod, annotated);
   // A group without a password must not be reachable from outside, even if the annotation `auth` was changed since.
-  const expose = mayBeOpen(inSpec.auth) ? undefined : annotated.expose;
+  const expose = mayBeOpen(inSpec) ? undefined : annotated.expose;
   const present = Object.entries({ ...annotated, ...inSpec, expose }).filter(([, value]) => value !== undefined);
   return Object.fromEntries(present) as unknown as GroupSettings;
 }
@@ -41,15 +41,18 @@ type SettingsInSpec = { readonly [Name in Extract<TableRow, { readFrom: "spec" }
 
 function settingsInSpec(pod: Pod, annotated: GroupSettings): SettingsInSpec {
   const auth = authOf(pod, annotated);
+  const isOptional = variables(pod).some(({ name, value }) => name === ENV.passwordOptional && value === "yes");
+  const authOptional = isOptional && auth.kind !== "none" ? true : undefined;
   const secretOfVolume = (volume: string): string | undefined =>
     pod.spec?.volumes?.find(({ name }) => name === volume)?.secret?.secretName;
   const chosenName = variables(pod).find(({ name }) => name === ENV.chosenMasterName)?.value ?? "";
   const { archive, archiveRetentionMs, from, fromTimeMs, fromFollow } = archiveOf(pod);
   return {
     auth,
+    authOptional,
     // Allow a custom master name only in a pod with a password. A user could choose another group's name to make
     // redis-ha reconfigure that group's sentinels. Only different passwords in the two groups prevent this.
-    masterName: mayBeOpen(auth) ? undefined : sentinelMasterName(chosenName),
+    masterName: mayBeOpen({ auth, authOptional }) ? undefined : sentinelMasterName(chosenName),
     users: hasSystemPassword(pod) ? "separate" : undefined,
     tlsSecret: secretOfVolume(INJECTED.tlsVolume),
     usersFromSecret: secretOfVolume(INJECTED.usersVolume),

@@ -60,6 +60,7 @@ const VARIABLES: ReadonlySet<string> = new Set([
   ...ALSO_IN_ENV.map((key) => ENV[key]),
   ENV.chosenMasterName,
   ENV.password,
+  ENV.passwordOptional,
   ENV.systemPassword,
   ARCHIVER_ENV.archive,
   ARCHIVER_ENV.retentionMs,

@@ -5,6 +5,7 @@ import type { Advice, Piece } from "./advice.ts";
 import { ON_DATA } from "./data.ts";
 import { ON_INSTALLATION } from "./installation.ts";
 import { ON_NETWORK } from "./network.ts";
+import { ON_PASSWORD_STEPS } from "./password-steps.ts";
 import { ON_PODS } from "./pods.ts";
 import { ON_PROTECTION } from "./protection.ts";
 import { ON_RECOVERY } from "./recovery.ts";
@@ -29,6 +30,7 @@ export const PIECES = {
   ...ON_REFUSALS,
   ...ON_ADOPTION,
   ...ON_SECRETS,
+  ...ON_PASSWORD_STEPS,
   ...ON_SERVERS,
   ...ON_SERVICES,
   ...ON_VERSIONS,

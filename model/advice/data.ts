@@ -29,7 +29,10 @@ export const ON_DATA = {
     return say`${command(shell`kubectl patch pv ${volume} -p ${retain}`)} && ${inNamespace(namespace, shell`delete pvc ${claim}`)}`;
   }),
   addArchive: change(() => `unless it is a cache, set ${ANNOTATION.archive}=s3://BUCKET/PATH, as docs/archive.md shows`),
-  readAboutTls: look(() => "if others share an unencrypted network, add TLS, which needs a stop of the group (docs/tls.md)"),
+  readAboutTls: look(
+    () =>
+      "if others share an unencrypted network, add TLS: for the clients by a second port, or for all by a stop of the group (docs/tls.md)",
+  ),
   addVolumes: change(() => TO_VOLUMES),
   keepCarriedSettings: change(
     (options: readonly string[], lines: readonly string[]) =>
@@ -45,10 +48,6 @@ export const ON_DATA = {
   ),
   useOwnSecret: change(() => `give each group a Secret of its own: ${ANNOTATION.auth}=secret:NAME/KEY`),
   useVolumesUnlessCache: change(() => `unless it is a cache, ${TO_VOLUMES}`),
-  readAboutAddingPassword: look(
-    () =>
-      `limit who can connect with ${ANNOTATION.networkPolicy}, or add a password, which needs a stop of the group (docs/annotations.md, "The password")`,
-  ),
   readAboutClosingService: look(
     () =>
       `give the Service the type ClusterIP in your manifest, and remove ${ANNOTATION.expose} if it is set. If clients outside need it, add a password or a firewall (docs/expose.md)`,

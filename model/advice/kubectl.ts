@@ -62,13 +62,25 @@ export const patchTemplate = (workload: AdvisedWorkload, template: object): Word
   onWorkload(workload, "patch", shell`-p ${JSON.stringify({ spec: { template } })}`);
 
 /**
- * Sets an annotation where the user keeps it. The webhook copies those of the workload into the template, but a value
- * that the user has written into the template wins.
- * @param value null removes the annotation
+ * Sets annotations where the user keeps them, in one change. The webhook copies those of the workload into the template, but
+ * a value that the user has written into the template wins.
+ * @param values null removes the annotation
  */
-export function setAnnotation(workload: AdvisedWorkload, key: string, value: string | null): Wording {
+export function setAnnotations(workload: AdvisedWorkload, values: Readonly<Record<string, string | null>>): Wording {
   const { own = {}, template = {} } = workload.annotations ?? {};
-  const isOnWorkload = own[key] === template[key] && (own[key] ?? own[ANNOTATION.cluster]) !== undefined;
-  if (!isOnWorkload) return patchTemplate(workload, { metadata: { annotations: { [key]: value } } });
-  return onWorkload(workload, "annotate", value === null ? shell`${`${key}-`}` : shell`${`${key}=${value}`} --overwrite`);
+  const entries = Object.entries(values);
+  const isOnWorkload = (key: string): boolean =>
+    own[key] === template[key] && (own[key] ?? own[ANNOTATION.cluster]) !== undefined;
+  if (entries.every(([key]) => isOnWorkload(key))) {
+    const words = entries.map(([key, value]) => shell`${value === null ? `${key}-` : `${key}=${value}`}`);
+    return onWorkload(workload, "annotate", ...words, ...(entries.some(([, value]) => value !== null) ? ["--overwrite"] : []));
+  }
+  // The webhook would copy such an annotation of the workload into the template again.
+  const ofWorkload = entries.filter(([key, value]) => own[key] !== undefined && own[key] !== value);
+  const metadata = ofWorkload.length === 0 ? {} : { metadata: { annotations: Object.fromEntries(ofWorkload) } };
+  const patch = { ...metadata, spec: { template: { metadata: { annotations: values } } } };
+  return onWorkload(workload, "patch", shell`-p ${JSON.stringify(patch)}`);
 }
+
+export const setAnnotation = (workload: AdvisedWorkload, key: string, value: string | null): Wording =>
+  setAnnotations(workload, { [key]: value });

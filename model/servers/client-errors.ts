@@ -23,6 +23,18 @@ export interface ClientErrors {
   readonly noScript?: ErrorSeries | undefined;
 }
 
+/** The refused logins of a group that has just begun to demand its password. */
+export interface SinceOpen {
+  /** when a pod's password was last optional */
+  readonly openAt: number;
+  /** `Usage.loginErrors` by pod UID */
+  readonly counts: ReadonlyMap<string, number>;
+  /** when they were read, and how many replicas had no link to a master then */
+  readonly readAt: number;
+  readonly connecting: number;
+  readonly refusedAt?: number | undefined;
+}
+
 /** When the master Service last led to a server, and when its clients were last disconnected. */
 export interface Disconnections {
   readonly routedAt: number;

@@ -258,6 +258,17 @@ export const TABLE = {
     ...defaultsTo({ kind: "generated" }, "generated: a random password in the Secret CLUSTER-redis-ha"),
     description: "The password of clients, replicas and sentinels. container: the one that the container itself sets, if any.",
   },
+  authOptional: {
+    key: ANNOTATION.authOptional,
+    setting: "authOptional",
+    scope: "group",
+    readFrom: "spec",
+    parse: oneOf("true", "false"),
+    allowed: "true or false",
+    ...defaultsTo("false"),
+    description:
+      "true: the group has its password, but still lets everybody in. A running group gains or loses a password through this state (docs/password.md).",
+  },
   users: {
     key: ANNOTATION.users,
     setting: "users",

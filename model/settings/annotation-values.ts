@@ -8,8 +8,9 @@ export type Auth =
   | { readonly kind: "container" }
   | { readonly kind: "none" };
 
-/** Whether the group may be without a password. */
-export const mayBeOpen = ({ kind }: Auth): boolean => kind === "none" || kind === "container";
+/** Whether the group may let in a client without a password. */
+export const mayBeOpen = ({ auth, authOptional }: { readonly auth: Auth; readonly authOptional?: true | undefined }): boolean =>
+  auth.kind === "none" || auth.kind === "container" || authOptional === true;
 
 const DNS_LABEL = /^[a-z]([-a-z0-9]*[a-z0-9])?$/;
 const SECRET_NAME = /^secret:([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?)$/;

@@ -46,6 +46,8 @@ export interface GroupSettings extends ArchiveSettings {
   readonly container?: string;
   readonly port: number;
   readonly auth: Auth;
+  /** true: the group has a password, but does not demand it. Never with `auth: none` */
+  readonly authOptional?: true;
   /** absent: applications, replicas, sentinels and redis-ha all log in as the Redis user `default` */
   readonly users?: "separate";
   /** the name of the Secret with additional Redis users; absent: there is no such Secret */
@@ -138,6 +140,9 @@ export function parseSettings(
   const expose = readOrDefault(TABLE.expose);
   const downAfterMs = readOrDefault(TABLE.downAfter);
   const minReplicas = read(TABLE.minReplicasToWrite);
+  const auth = readOrDefault(TABLE.auth);
+  // No error with `none`: `rollout undo` and a file that is applied again can bring that value back.
+  const isOptional = readOrDefault(TABLE.authOptional) === "true" && auth.kind !== "none";
   const settings: GroupSettings = {
     cluster: read(TABLE.cluster) ?? "",
     role,
@@ -153,7 +158,8 @@ export function parseSettings(
     minReplicasMaxLagS: read(TABLE.minReplicasMaxLag) ?? (replicated ? MAX_LAG_REPLICATED_S : maxLagDefaultS(downAfterMs)),
     ...optional("container", read(TABLE.container)),
     port: readOrDefault(TABLE.port),
-    auth: readOrDefault(TABLE.auth),
+    auth,
+    ...optional("authOptional", isOptional ? (true as const) : undefined),
     ...optional("users", readOrDefault(TABLE.users) === "separate" ? ("separate" as const) : undefined),
     ...optional("usersFromSecret", read(TABLE.usersFrom)),
     ...optional("masterService", read(TABLE.masterService)),
@@ -238,15 +244,16 @@ function checkTogether(settings: GroupSettings, given: ReadonlyMap<string, strin
   if (settings.role === "sentinel" && given.has(ANNOTATION.sentinel)) {
     warnings.push(`${ANNOTATION.sentinel} is ignored: the role is sentinel`);
   }
-  if (mayBeOpen(settings.auth) && settings.users !== undefined) {
+  if (settings.authOptional && settings.auth.kind === "container") {
     errors.push(
-      `${ANNOTATION.users}: "separate" does not go with ${ANNOTATION.auth}: ${settings.auth.kind}: without a password any client can log in; use generated, or secret:NAME/KEY`,
+      `${ANNOTATION.authOptional} does not go with ${ANNOTATION.auth}: container; in the same change, set ${ANNOTATION.auth} to generated, or secret:NAME/KEY`,
     );
   }
-  if (mayBeOpen(settings.auth) && settings.masterName !== undefined) {
-    errors.push(
-      `${ANNOTATION.masterName}: ${quote(settings.masterName)} does not go with ${ANNOTATION.auth}: ${settings.auth.kind}: two groups with the same name could mix their data; use generated, or secret:NAME/KEY`,
-    );
+  if (mayBeOpen(settings) && settings.users !== undefined)
+    errors.push(needsPassword(`${ANNOTATION.users}: "separate"`, "without a password any client can log in", settings));
+  if (mayBeOpen(settings) && settings.masterName !== undefined) {
+    const what = `${ANNOTATION.masterName}: ${quote(settings.masterName)}`;
+    errors.push(needsPassword(what, "two groups with the same name could mix their data", settings));
   }
   if (settings.auth.kind === "secret" && settings.masterName !== undefined) {
     warnings.push(`${ANNOTATION.masterName}: no other group with this name may have the same password, or their data can mix`);
@@ -267,12 +274,20 @@ function checkTogether(settings: GroupSettings, given: ReadonlyMap<string, strin
   }
 }
 
+/** The error for a setting that a group can have only if it demands a password. */
+function needsPassword(what: string, danger: string, { auth, authOptional }: GroupSettings): string {
+  return authOptional
+    ? `${what} does not go with ${ANNOTATION.authOptional}: ${danger}; remove one of the two, and wait for that rollout before you set the other`
+    : `${what} does not go with ${ANNOTATION.auth}: ${auth.kind}: ${danger}; use generated, or secret:NAME/KEY`;
+}
+
 /** Whether a NetworkPolicy of redis-ha decides which clients can connect. */
 export const limitsClients = ({ networkPolicy }: Pick<GroupSettings, "networkPolicy">): boolean =>
   networkPolicy === "namespace" || networkPolicy === "labelled";
 
 /** Returns an error for each setting with which `expose` would open the group to everyone, or have no effect. */
-function exposeErrors({ expose, auth, masterService, networkPolicy }: GroupSettings): string[] {
+function exposeErrors(settings: GroupSettings): string[] {
+  const { expose, masterService, networkPolicy } = settings;
   if (expose === undefined) return [];
   const errors: string[] = [];
   const what = `${ANNOTATION.expose}: ${quote(expose)}`;
@@ -280,10 +295,7 @@ function exposeErrors({ expose, auth, masterService, networkPolicy }: GroupSetti
     errors.push(
       `${what} does not go with ${ANNOTATION.masterService}: that Service is yours, and keeps the type that you give it; remove one of the two`,
     );
-  if (mayBeOpen(auth))
-    errors.push(
-      `${what} does not go with ${ANNOTATION.auth}: ${auth.kind}: any client that reaches a node would have the data; use generated, or secret:NAME/KEY`,
-    );
+  if (mayBeOpen(settings)) errors.push(needsPassword(what, "any client that reaches a node would have the data", settings));
   if (limitsClients({ networkPolicy }))
     errors.push(
       `${what} does not go with ${ANNOTATION.networkPolicy}: ${networkPolicy}: that policy blocks clients outside of the cluster; use none, and a NetworkPolicy of your own`,

@@ -1,5 +1,6 @@
 /** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
 
+import type { SinceOpen } from "../servers/client-errors.ts";
 import type { WatchedWork } from "../servers/work.ts";
 
 /** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
@@ -53,6 +54,8 @@ export interface Usage {
   /** how many calls of unknown scripts it has refused, and how many scripts it was given; absent: it has refused none */
   readonly noScriptErrors?: number;
   readonly loadedScripts?: number;
+  /** how many commands it has refused since its start for a missing or wrong password, less one for each sync; absent: 0 */
+  readonly loginErrors?: number;
   /** how often the server has enforced each limit since its start */
   readonly enforced: Readonly<Record<"maxmemory" | "maxclients" | "outputBuffer" | "queryBuffer", number>>;
   /** how far a running snapshot (keys), download (bytes) and load (bytes) are */
@@ -107,6 +110,7 @@ export interface CausesMemory {
   readonly enforced?: ReadonlyMap<string, Usage["enforced"]> | undefined;
   /** when each of these counters last rose, by run ID */
   readonly enforcedAt?: ReadonlyMap<string, Partial<Usage["enforced"]>> | undefined;
+  readonly sinceOpen?: SinceOpen | undefined;
   /** since when too few sentinels have answered */
   readonly quorumShortSince?: number | undefined;
   /** since when too few sentinels have reached the confirmed master with this pod UID */

@@ -14,6 +14,8 @@ export const LOOKUP_MS = {
   scale: 30_000,
   /** A workload whose pods declare different ACL users. */
   currentRevision: 10_000,
+  /** The workloads of a group whose password is optional, or that refuses logins after that. */
+  passwordWorkloads: 30_000,
   /** The plain Redis of a group that redis-ha cannot manage. */
   stillServing: 10_000,
   /** The pods behind replicas that are not in the group. A hostile server can list new addresses in each answer. */

@@ -23,3 +23,11 @@ export const CERTIFICATES = {
    */
   formerMs: 1_800_000,
 } as const;
+
+/** Refused logins after a group has begun to demand its password. */
+export const LOGINS = {
+  /** They count for this long after the password was optional, or after the last one. So a nightly job shows too. */
+  watchedMs: 25 * 3_600_000,
+  /** The Warning stands this long after one. That is longer than the pause of a client in CrashLoopBackOff. */
+  reportedMs: 6 * 60_000,
+} as const;

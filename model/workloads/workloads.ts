@@ -65,7 +65,7 @@ export interface WorkloadFact extends WorkloadScale {
   readonly deployment: { readonly name: string; readonly uid: string } | undefined;
   readonly names: WorkloadNames;
   readonly argoCd?: ArgoTracking | undefined;
-  /** only those that decide where advice sets the annotation `injected-resources` */
+  /** only those that decide where advice sets an annotation */
   readonly annotations: AdvisedWorkload["annotations"];
 }
 

@@ -52,6 +52,8 @@ export class Group {
   own: { readonly service: string; readonly password: string | undefined } | undefined;
   /** the value of the annotation `master-name`, if the group has it */
   chosenMasterName: string | undefined;
+  /** the user name that is sent with the password; a server whose password is optional needs one */
+  user: string | undefined;
   #password: string | undefined;
 
   constructor(k8s: K8s, client: ClientPod, namespace: string, cluster = "cache") {
@@ -109,9 +111,9 @@ export class Group {
     return this.own?.service ?? masterServiceName(this.cluster);
   }
 
-  async #login(): Promise<{ password?: string }> {
+  async #login(): Promise<Pick<Target, "user" | "password">> {
     const password = this.own === undefined ? await this.password() : this.own.password;
-    return password === undefined ? {} : { password };
+    return password === undefined ? {} : { password, ...(this.user !== undefined && { user: this.user }) };
   }
 
   async password(): Promise<string> {

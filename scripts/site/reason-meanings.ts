@@ -10,6 +10,8 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   SecretRestored: "a deleted Secret was created again, with the password in use",
   HaltedSecretMissing: "a Secret that the group needs is missing or unusable",
   PasswordChanging: "the servers are getting a new password",
+  PasswordOptional: "the group has a password, but still lets everybody in",
+  LoginsRefused: "the group has just begun to demand its password, and refuses clients",
   PasswordChanged: "the change of the password is complete",
   PasswordNotChanged: "the Secret's new password cannot be applied, so the former one stays",
   UsersChanged: "the ACL users of the group were changed",

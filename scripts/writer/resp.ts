@@ -31,6 +31,8 @@ export interface Target {
   readonly host: string;
   readonly port: number;
   readonly password?: string;
+  /** absent: the password is sent alone */
+  readonly user?: string;
   /** the CA that signed the server's certificate (PEM), and the name in the certificate */
   readonly tls?: { readonly ca: string; readonly servername: string };
 }
@@ -77,7 +79,8 @@ export class Connection {
       });
     });
     const connection = new Connection(socket, commandMs);
-    if (target.password !== undefined) await connection.command(["AUTH", target.password]);
+    const { user, password } = target;
+    if (password !== undefined) await connection.command(["AUTH", ...(user === undefined ? [] : [user]), password]);
     return connection;
   }
 

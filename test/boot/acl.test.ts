@@ -28,6 +28,8 @@ interface Case {
   readonly refused?: RegExp;
   /** set to "" for a group with `auth: none`; by default the group uses PASSWORD */
   readonly password?: "";
+  /** the group has the annotation `auth-optional` */
+  readonly isOptional?: true;
   /** If true, the case runs on every supported server version. Otherwise it runs only on the first version. */
   readonly everywhere?: true;
 }
@@ -78,18 +80,30 @@ const CASES: readonly Case[] = [
     file: `user default on ${HASH} ~* &* +@all\r\nuser app on >x ~* +@all\r`,
   },
   { everywhere: true, title: "a configuration line with the hash", conf: `user default on ${HASH} ~* &* +@all` },
+  { everywhere: true, title: "an optional password", isOptional: true },
+  {
+    title: "an optional password, and an aclfile that leaves the server open",
+    file: "user app on >x ~* +@all",
+    isOptional: true,
+  },
+  {
+    title: "an optional password, and a rule that demands it",
+    conf: `user default on ${HASH} ~* &* +@all`,
+    isOptional: true,
+    refused: /cannot open this server. Replace the passwords in that rule by the word nopass/,
+  },
   { title: "other users only", conf: "user app on >app-pw ~* &* +@all" },
   { title: "no password in a group without one", file: "user app on >x ~* &* +@all", password: "" },
 ];
 
-async function start(pod: Pod, { file, conf = "" }: Case): Promise<void> {
+async function start(pod: Pod, { file, conf = "", isOptional }: Case): Promise<void> {
   const lines = [conf];
   if (file !== undefined) {
     await writeFile(join(pod.data, "users.acl"), `${file}\n`);
     lines.push("aclfile users.acl");
   }
   await writeFile(join(pod.data, "user.conf"), `${lines.join("\n")}\n`);
-  pod.startRedis(["user.conf"]);
+  pod.startRedis(["user.conf"], { env: isOptional ? { REDIS_HA_PASSWORD_OPTIONAL: "yes" } : {} });
 }
 
 async function check(pod: Pod, one: Case): Promise<void> {
@@ -108,7 +122,10 @@ async function check(pod: Pod, one: Case): Promise<void> {
   expect(report?.defaultUser, one.title).toBe(decides);
   if (one.password === "") return;
   const stranger = await ask(pod.ip, 6379, { password: "", tls: undefined }, ["ping"]);
-  expect(stranger[0], one.title).toMatch(/^NOAUTH/);
+  expect(stranger[0]?.startsWith("NOAUTH"), one.title).toBe(one.isOptional !== true);
+  if (one.isOptional) return;
+  expect(await pod.probe("false"), one.title).toBe(0);
+  expect(String(await pod.call("info", "errorstats")), "the probe is no refused login").toContain("errorstat_NOAUTH:count=1\r");
 }
 
 describe("who may log in as the user default", () => {

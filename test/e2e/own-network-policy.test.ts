@@ -1,14 +1,26 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, LABEL, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
+import { WHOLE_MS } from "../../scripts/driver/group.ts";
+import { PROJECT, signal } from "../../scripts/driver/k8s.ts";
+import { quickstartWith } from "../../scripts/driver/lost-namespace.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
+import { blocksOf } from "../guides/blocks.ts";
+import { runBlocks } from "../guides/run.ts";
+import { commandLine } from "./lib/cli.ts";
+import { ownCluster } from "./lib/clusters.ts";
 import { BLOCKED, enforcePolicies } from "./lib/enforce-policies.ts";
 import { waitForEvent } from "./lib/events.ts";
+import { CONFIRMED, underFault, verdict } from "./lib/fault.ts";
+import { inOtherNamespace } from "./lib/namespace.ts";
 import { plainCache, STEP_MS, untilRoles } from "./lib/plain-cache.ts";
 import { test } from "./lib/scenario.ts";
+import { makeDayAuthority, makeTlsSecret, TLS_SERVICE } from "./lib/tls.ts";
 
 const ONLY_CLIENT = {
   apiVersion: "networking.k8s.io/v1",
@@ -21,6 +33,7 @@ const ONLY_CLIENT = {
     egress: [{ ports: [{ protocol: "UDP", port: 53 }] }],
   },
 };
+const EXPECTED = { replicas: 2, sentinels: 3 };
 const CACHE = { host: "cache", port: REDIS_PORT };
 
 test("under an enforced policy that admits one client, a Redis is adopted, changes its master and is given back", {
@@ -93,5 +106,32 @@ test("only the clients of a restricted group reach the tunnel ports of Istio amb
       expect(await client.command({ host, port }, "PING")).toBe("PONG");
       await expect(stranger.command({ host, port }, "PING")).rejects.toMatchObject(BLOCKED);
     }
+  });
+});
+
+test("the guide's second port for TLS comes without a stop, follows a failover, and is limited by the policy", {
+  timeout: 600_000,
+}, async ({ k8s, space, onTestFinished }) => {
+  onTestFinished(await enforcePolicies(k8s), STEP_MS);
+  const { namespace, client } = space;
+  const group = space.group();
+  const authority = await makeDayAuthority();
+  await makeTlsSecret(k8s, namespace, authority);
+  await space.apply({ yaml: quickstartWith({ [ANNOTATION.networkPolicy]: "namespace" }) });
+  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
+  await client.startWriters(await group.throughService(), CONFIRMED);
+
+  const guide = /^## A second port for TLS$.*?^## /ms.exec(readFileSync(join(PROJECT, "docs/tls.md"), "utf8"))?.[0] ?? "";
+  const blocks = blocksOf(guide).filter(({ commands }) => !commands.includes("quickstart.yaml"));
+  await runBlocks("docs/tls.md", blocks, { cluster: ownCluster(), namespace, bundled: commandLine(ownCluster()).program });
+  await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
+  await underFault(group, "kill -9", EXPECTED, async (pod) => await signal(k8s, namespace, pod, "redis", "SIGKILL"));
+  expect((await verdict(group)).missing).toBe(0);
+
+  const withTls = { ...(await group.throughService()), port: 6380, tls: { ca: authority.cert, servername: TLS_SERVICE } };
+  expect(await client.command(withTls, "SET", "secret", "yes")).toBe("OK");
+  await inOtherNamespace(k8s, async (elsewhere) => {
+    const stranger = await ClientPod.start(k8s, elsewhere, "stranger");
+    await expect(stranger.command({ ...withTls, host: (await group.master()).ip }, "PING")).rejects.toMatchObject(BLOCKED);
   });
 });

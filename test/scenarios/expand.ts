@@ -4,6 +4,8 @@
  */
 
 import { separateLost } from "../../handlers/model/lost-pods.ts";
+import { withOptionalPassword } from "../../handlers/watch/valid-settings.ts";
+import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import type { ClaimFact, GroupFacts, MemberFact, PauseState, PodFact } from "../../model/facts.ts";
 import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings/settings.ts";
 import { archiverOf } from "./archiver-facts.ts";
@@ -48,6 +50,8 @@ export interface Situation {
   /** the group's passwords, such as `new old in-use=old` */
   readonly passwords?: string | null;
   readonly passwordProblem?: string;
+  /** whether the password is optional in the template of the Deployment */
+  readonly template?: "optional" | "required";
   readonly logins?: Lines;
   readonly given?: Lines;
   /** the user's Services */
@@ -61,6 +65,11 @@ export interface Situation {
   readonly routeFailsSince?: string | null;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
+}
+
+function workloadWith(password: "optional" | "required"): AdvisedWorkload {
+  const annotations = { "redis-ha.io/cluster": "cache", ...(password === "optional" && { "redis-ha.io/auth-optional": "true" }) };
+  return { namespace: "shop", kind: "deployment", name: "cache", annotations: { own: annotations, template: annotations } };
 }
 
 function claimOf(name: string, line: string): ClaimFact {
@@ -133,7 +142,8 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     at,
     wallTime: at,
     leading: situation.leading ?? true,
-    settings,
+    settings: withOptionalPassword(settings, pods),
+    ...(situation.template !== undefined && { passwordWorkloads: [workloadWith(situation.template)] }),
     ...separateLost(members),
     outsiders: Object.entries(situation.outside ?? {}).map(([name, line]) => outsiderOf(name, line, group, pods)),
     claims: situation.claims && Object.entries(situation.claims).map(([name, age]) => claimOf(name, age)),

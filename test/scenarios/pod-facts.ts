@@ -63,6 +63,8 @@ export function podOf(
       ...(priority === undefined ? {} : { priority: Number(priority) }),
       ...(downAfter === undefined ? {} : { downAfterMs: downAfter }),
       ...(words.has("separate-users") && { users: "separate" }),
+      ...(words.has("no-password") && { auth: { kind: "none" } }),
+      ...(words.has("optional-password") && { authOptional: true }),
       ...(masterName === undefined ? {} : { masterName }),
     },
     settingErrors: words.has("unreadable") ? ['redis-ha.io/quorum: "x" is not allowed'] : [],

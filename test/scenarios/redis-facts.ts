@@ -61,6 +61,7 @@ export function redisOf(
   const parameters = {
     "min-replicas-to-write": words.text("min") ?? group.min,
     "min-replicas-max-lag": words.text("lag") ?? group.lag,
+    ...(words.text("masteruser") !== undefined && { masteruser: words.text("masteruser") === "default" ? "default" : "" }),
   };
   const settings = words.text("set");
   const file = (key: string): number => {
@@ -135,12 +136,13 @@ function changesOf(words: Words): Pick<RedisUp, "copyLoad"> {
   return { copyLoad: { changes: words.number("changes", 0), inputBytes: 0, backlogBytes: 0, bufferBytes: 0, nodeBytes: 0 } };
 }
 
-/** `readonly=3`, `noscript=3`, `scripts=1`: the counters of INFO. */
+/** `readonly=3`, `noscript=3`, `scripts=1`, `noauth=3`: the counters of INFO. */
 function errorsOf(words: Words): Pick<RedisUp, "usage"> {
-  if (words.text("readonly") === undefined && words.text("noscript") === undefined) return {};
+  if (["readonly", "noscript", "noauth"].every((name) => words.text(name) === undefined)) return {};
   const info = new Map([
     ["errorstat_READONLY", `count=${words.number("readonly", 0)}`],
     ["errorstat_NOSCRIPT", `count=${words.number("noscript", 0)}`],
+    ["errorstat_NOAUTH", `count=${words.number("noauth", 0)}`],
     ["number_of_cached_scripts", `${words.number("scripts", 0)}`],
   ]);
   return { usage: usageOf(info, (text) => Number(text ?? 0)) };

@@ -30,6 +30,7 @@ const OPTIONAL: readonly string[] = [
   ENV.tlsAdopted,
   ENV.usersFolder,
   ENV.passwordSource,
+  ENV.passwordOptional,
   ENV.systemPassword,
   ENV.chosenMasterName,
   ENV.guardPort,
@@ -111,7 +112,7 @@ export function injectEnv(view: PodView, patch: Patch, container: JsonObject, pa
  * Returns the password variables. Their Secrets are not optional, so the container waits until the Secrets exist. A
  * server that started without its password would accept every client.
  */
-function password({ auth, users, cluster }: GroupSettings): JsonObject[] {
+function password({ auth, authOptional, users, cluster }: GroupSettings): JsonObject[] {
   if (auth.kind === "none") return [];
   if (auth.kind === "container") {
     // The copy has no password if the server has none. So the container waits for the other key.
@@ -120,6 +121,8 @@ function password({ auth, users, cluster }: GroupSettings): JsonObject[] {
     return [fromSecret(ENV.passwordSource, copy, SOURCE_KEY), ...passwords];
   }
   const { name, key } = auth.kind === "secret" ? auth : { name: secretName(cluster), key: SECRET_KEY };
+  // An open server refuses a login without a user name, so the command line tools must not find the password.
+  if (authOptional) return [fromSecret(ENV.password, name, key), text(ENV.passwordOptional, "yes")];
   // The command line tools read these variables: `kubectl exec … redis-cli` and a user's exec probes need no password
   // argument.
   const same = CLI_PASSWORDS.map((variable) => text(variable, `$(${ENV.password})`));

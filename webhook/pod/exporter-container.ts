@@ -50,6 +50,8 @@ export function exporterSidecar(view: PodView): JsonObject {
  * the password is optional, and ENV.passwordSource makes the container wait for the Secret.
  */
 function passwordEnv(view: PodView): JsonObject[] {
+  // It would log in without a user name, which an open server refuses.
+  if (view.settings.authOptional) return [];
   return groupEnv(view).flatMap((variable) => {
     if (variable.name === ENV.password) return [{ ...variable, name: "REDIS_PASSWORD" }];
     return variable.name === ENV.passwordSource ? [variable] : [];

@@ -4,7 +4,7 @@
  */
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
-import { asString, at, field, type JsonObject, objects, type StringMap } from "../json.ts";
+import { asString, at, field, type JsonObject, objects, type StringMap, strings } from "../json.ts";
 import { isAddedExporter } from "./exporter-container.ts";
 import { type PasswordPlace, passwordSource, passwordVariables, type ServerInPod } from "./password-source.ts";
 import { allOptions, startText } from "./plain-server.ts";
@@ -12,11 +12,14 @@ import { isExporter } from "./server-container.ts";
 
 /** Variables with which the usual images and charts set the password of the server. */
 const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
+const USER = /^(REDIS|VALKEY)_USER(NAME)?$/;
+const RAW_SOCKET = /\b(nc|ncat|netcat|socat|telnet)\b|\/dev\/tcp\//;
 /** Matches `--requirepass`. Captures the name of the variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
 const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
 
 /** Returns warnings that name the annotation or the Secret to use. `server` is the Redis container of `pod`. */
-export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, role, cluster }: GroupSettings): string[] {
+export function passwordWarnings(pod: JsonObject, server: JsonObject, settings: GroupSettings): string[] {
+  const { auth, authOptional, role, cluster } = settings;
   if (auth.kind === "none" || auth.kind === "container" || role === "sentinel") return [];
   const secret = auth.kind === "secret" ? `${auth.name}/${auth.key}` : `${secretName(cluster)}/${SECRET_KEY}`;
   const isChosen = at(pod, "metadata", "annotations", ANNOTATION.auth) !== undefined;
@@ -24,10 +27,33 @@ export function passwordWarnings(pod: JsonObject, server: JsonObject, { auth, ro
   // If the server has a warning, skip the client containers. They usually use the server's password, and the server's
   // warning already tells the user how to keep that password.
   if (ofServer.length > 0) return ofServer;
-  return objects(at(pod, "spec", "containers"))
-    .filter(({ object }) => object !== server && isClient(object) && !isAddedExporter(object))
-    .filter(({ object }) => !variablesOf(object).some((variable) => secretOf(variable) === secret || readsFile(variable)))
-    .map(({ object }) => `container ${nameOf(object)} needs the password: set its REDIS_PASSWORD from the Secret ${secret}`);
+  const clients = objects(at(pod, "spec", "containers"))
+    .map(({ object }) => object)
+    .filter((object) => object !== server && isClient(object) && !isAddedExporter(object));
+  const ofClients = clients.flatMap((client) => {
+    const variables = variablesOf(client);
+    const hasSecret = variables.some((variable) => secretOf(variable) === secret || readsFile(variable));
+    const name = `container ${nameOf(client)}`;
+    if (!authOptional) return hasSecret ? [] : [`${name} needs the password: set its REDIS_PASSWORD from the Secret ${secret}`];
+    if (!hasSecret) return [`${name} will need REDIS_USER=default, and REDIS_PASSWORD from the Secret ${secret}`];
+    const namesUser = variables.some((variable) => USER.test(nameOf(variable)));
+    return namesUser ? [] : [`${name} cannot log in to an open server with the password alone: set REDIS_USER=default`];
+  });
+  return [...ofClients, ...probeWarnings(server, settings)];
+}
+
+/** Only the readiness probe matters: docker/boot/alive answers for the others. */
+function probeWarnings(server: JsonObject, { authOptional }: GroupSettings): string[] {
+  const probe = strings(at(server, "readinessProbe", "exec", "command"))?.join(" ") ?? "";
+  if (RAW_SOCKET.test(probe) && /\b(ping|info|role)\b/i.test(probe) && !/\bauth\b/i.test(probe))
+    return [
+      `readinessProbe: it sends no password, and ${authOptional ? "will get" : "gets"} NOAUTH. Use redis-cli, which finds the password`,
+    ];
+  const hasOwnPassword = variablesOf(server).some((variable) => /^(REDIS|VALKEY)CLI_AUTH$/.test(nameOf(variable)));
+  const sendsPassword = /(redis|valkey)-cli/.test(probe) && (hasOwnPassword || /\s(-a|--pass)\s|CLI_AUTH=/.test(probe));
+  return authOptional && sendsPassword && !probe.includes("--user")
+    ? ["readinessProbe: add --user default to its redis-cli, because an open server refuses the password alone"]
+    : [];
 }
 
 function serverWarning(pod: JsonObject, server: JsonObject): string[] {
@@ -98,9 +124,10 @@ function visiblePassword(server: JsonObject): string | undefined {
   return secret === undefined ? undefined : `secret:${secret}`;
 }
 
-/** Whether a container probably connects to the server, judged by its name, its image and its variables. */
+/** Whether a container probably connects to the server, judged by its name, its image, its command and its variables. */
 const isClient = (container: JsonObject): boolean =>
   isExporter(container) ||
+  /(redis|valkey)-cli/.test(startText(container)) ||
   variablesOf(container).some((variable) => /^(REDIS|VALKEY)_(ADDR|HOST|URL|PASSWORD)$/.test(nameOf(variable)));
 
 const readsFile = (variable: JsonObject): boolean => nameOf(variable).endsWith("_PASSWORD_FILE");

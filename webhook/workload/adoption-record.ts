@@ -1,5 +1,5 @@
 /**
- * The record of an adoption, in the workload's annotation `redis-ha.io/adopted`. The webhook has no other memory. The record
+ * The record of an adoption, in the workload's annotation `redis-ha.io/adopted`. The record
  * lets it keep the settings that it derived from the plain Redis, and remove them when the workload leaves its group.
  */
 import type { Growth } from "../../model/adoption/growth.ts";

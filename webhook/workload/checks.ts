@@ -9,6 +9,7 @@ import type { CopiedSettings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
 import { checkLeaving, leavingWarnings } from "./leaving.ts";
 import { oneNodeWarnings } from "./one-node.ts";
+import { checkPasswordStep, passwordStepWarnings } from "./password-steps.ts";
 import { checkRelease } from "./release-tag.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
@@ -60,6 +61,7 @@ const CHECKS: readonly WorkloadCheck[] = [
     withoutAnnotations: true,
     errors: ({ change, context }) => checkRunning(change, context.namespace),
   },
+  { on: UPDATES, about: "change", errors: ({ change, context }) => checkPasswordStep(change, context.namespace) },
   {
     on: ["leave"],
     about: "change",
@@ -68,6 +70,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   },
 
   { on: UPDATES, about: "change", warnings: ({ adoption }) => adoption.warnings },
+  { on: ALL, about: "change", warnings: ({ change }) => passwordStepWarnings(change) },
   { on: ALL, about: "change", warnings: ({ plan }) => plan.warnings },
   { on: ALL, about: "change", warnings: ({ change, plan }) => changeWarnings(change, plan.target) },
   { on: ["leave"], about: "change", withoutAnnotations: true, warnings: ({ change }) => leavingWarnings(change) },

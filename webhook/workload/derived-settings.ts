@@ -108,10 +108,8 @@ function nextAuth(present: string, before: ServerInPod, after: ServerInPod, isSt
     return { refused: `redis-ha cannot trace the server's new password. Name its Secret as secret:NAME/KEY${toKeep}` };
   if (isStopped) return wanted;
   const [had, has] = [present === "container" ? hasPassword(before) : present !== "none", hasPassword(after)];
-  if (had !== undefined && has === !had)
-    return {
-      refused: `the pod template ${had ? "loses its" : "gets a"} password, but pods with and without one cannot replicate from each other. If the data is on volumes or not needed, scale to 0 first. Otherwise see docs/annotations.md, "The password"${toKeep}`,
-    };
+  // password-steps.ts decides whether the group may gain or lose its password now.
+  if (had !== undefined && has === !had) return wanted;
   // If a file may or may not set a password, the setting stays. Only the handlers can read that file.
   return had === true ? wanted : present;
 }

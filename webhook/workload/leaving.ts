@@ -5,6 +5,7 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../model/names.ts";
+import { mayBeOpen } from "../../model/settings/annotation-values.ts";
 import { isInline, isSibling } from "../../model/volumes/pool.ts";
 import { hasPassword } from "../pod/known-password.ts";
 import { serverIn } from "../pod/template-reader.ts";
@@ -28,8 +29,7 @@ const LOSES_PASSWORD = 'The plain Redis will have no password, unlike the group.
 
 /** Warns if the password came from redis-ha alone, so that the plain server would let everyone in. */
 export function leavingWarnings({ transition, template, oldSettings }: WorkloadChange): string[] {
-  const { auth, role } = oldSettings;
-  if (transition !== "leave" || role === "sentinel" || auth.kind === "none" || auth.kind === "container") return [];
+  if (transition !== "leave" || oldSettings.role === "sentinel" || mayBeOpen(oldSettings)) return [];
   const server = serverIn(template, oldSettings);
   return server !== undefined && hasPassword(server) === false ? [LOSES_PASSWORD] : [];
 }

@@ -6,8 +6,7 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { hasPassword } from "../pod/known-password.ts";
-import { type PodTemplate, serverIn } from "../pod/template-reader.ts";
+import type { PodTemplate } from "../pod/template-reader.ts";
 import { changesProtocol, hasTls, probesToChange, removeTlsFirst } from "./tls-change.ts";
 import type { WorkloadChange } from "./transition.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
@@ -20,10 +19,7 @@ export function checkRunning(change: WorkloadChange, namespace: string): string[
   const { old, template: after } = change;
   if (old === undefined || old.replicas === 0 || !old.template.optsIn) return [];
   const before = old.template;
-  // An adoption that has not ended may be waiting for the right password, so the user must be able to correct it.
-  const isAdopting = old.record.pods !== undefined;
-  const ofPassword = isAdopting ? [] : password(before, after);
-  const errors = [...membership(before, after), ...protocol(old, after), ...ofPassword, ...masterName(before, after)];
+  const errors = [...membership(before, after), ...protocol(old, after), ...masterName(before, after)];
   return errors.map((error) => error + howToStop(change, old, namespace));
 }
 
@@ -56,21 +52,8 @@ function membership(before: PodTemplate, after: PodTemplate): string[] {
 function protocol(old: WorkloadFacts, after: PodTemplate): string[] {
   if (!changesProtocol(old, after)) return [];
   const probes = after.isInGroup ? probesToChange(after, hasTls(after)) : "";
-  return [`${ANNOTATION.tls}: pods with and without TLS cannot connect to each other, ${NEEDS_STOP} docs/tls.md${probes}`];
-}
-
-/**
- * Refuses turning the password on or off, because replication fails if only one side has a password. The change is
- * allowed when the workload leaves redis-ha, because the handlers then set up the replication to the new pod.
- */
-function password(before: PodTemplate, after: PodTemplate): string[] {
-  const [wasOpen, willBeOpen] = [isOpen(before, after), isOpen(after, before)];
-  const areBothKnown = wasOpen !== undefined && willBeOpen !== undefined;
-  const turnsPasswordOnOrOff = areBothKnown && wasOpen !== willBeOpen;
-  if (!isSameGroup(before, after) || !turnsPasswordOnOrOff) return [];
-  return [
-    `${ANNOTATION.auth}: pods with and without a password cannot replicate from each other, ${NEEDS_STOP} docs/annotations.md, "The password"`,
-  ];
+  const guide = hasTls(after) ? 'docs/tls.md, "A second port for TLS", which needs no stop' : "docs/tls.md";
+  return [`${ANNOTATION.tls}: pods with and without TLS cannot connect to each other, ${NEEDS_STOP} ${guide}${probes}`];
 }
 
 /** Refuses a new master name. Old and new sentinels would not discover each other, and could not vote together. */
@@ -80,18 +63,5 @@ function masterName(before: PodTemplate, after: PodTemplate): string[] {
   return [`${ANNOTATION.masterName}: sentinels with the old and the new name cannot elect a master, ${NEEDS_STOP} docs/clients`];
 }
 
-/**
- * Whether the pods of a template have no password. Returns undefined if only a configuration file shows that. Then the user
- * may replace `container` by `none` or by a Secret, to say what the file contains. A generated password cannot be in that
- * file, so the pods count as open if the `other` template asks for one.
- */
-function isOpen(template: PodTemplate, other: PodTemplate): boolean | undefined {
-  const { annotations } = template;
-  const server = annotations[ANNOTATION.auth] === "container" ? serverIn(template) : undefined;
-  if (server === undefined) return annotations[ANNOTATION.auth] === "none";
-  const has = hasPassword(server);
-  if (has !== undefined) return !has;
-  return (other.annotations[ANNOTATION.auth] ?? "generated") === "generated" || undefined;
-}
-
-const isSameGroup = (before: PodTemplate, after: PodTemplate): boolean => after.optsIn && before.groupName === after.groupName;
+export const isSameGroup = (before: PodTemplate, after: PodTemplate): boolean =>
+  after.optsIn && before.groupName === after.groupName;

@@ -1,5 +1,5 @@
 /** Writes what the workload rules have decided as a JSON patch. */
-import { ADOPTED } from "../../model/names.ts";
+import { ADOPTED, AUTH_BEFORE } from "../../model/names.ts";
 import { type Operation, Patch } from "../pod/patch.ts";
 import type { CopiedSettings } from "./copied-settings.ts";
 import type { RollOutPlan } from "./roll-out.ts";
@@ -10,12 +10,17 @@ const TEMPLATE_ANNOTATIONS = ["spec", "template", "metadata", "annotations"];
 /** `Patch.set` takes the map that exists at its path, and creates a missing one. */
 const mapIf = (exists: boolean): object | undefined => (exists ? {} : undefined);
 
-/** @param record the new value of the annotation `redis-ha.io/adopted`; undefined removes it */
+/** The new values of the annotations in which the webhook remembers something. undefined removes one. */
+interface Remembered {
+  readonly record: string | undefined;
+  readonly authBefore: string | undefined;
+}
+
 export function workloadPatch(
   workload: WorkloadFacts,
   { copied, removed }: CopiedSettings,
   plan: RollOutPlan,
-  record: string | undefined,
+  { record, authBefore }: Remembered,
 ): readonly Operation[] {
   const { has, template } = workload;
   const patch = new Patch();
@@ -25,9 +30,13 @@ export function workloadPatch(
 
   patch.operations.push(...rollOutPatch(workload, plan));
 
-  if (record === undefined && workload.recordText !== undefined) patch.remove(["metadata", "annotations", ADOPTED]);
-  if (record !== undefined && record !== workload.recordText && has.metadata)
-    patch.set(["metadata", "annotations"], mapIf(has.annotations), ADOPTED, record);
+  const remember = (key: string, present: string | undefined, next: string | undefined): void => {
+    if (next === undefined && present !== undefined) patch.remove(["metadata", "annotations", key]);
+    if (next !== undefined && next !== present && has.metadata)
+      patch.set(["metadata", "annotations"], mapIf(has.annotations), key, next);
+  };
+  remember(ADOPTED, workload.recordText, record);
+  remember(AUTH_BEFORE, workload.authBefore, authBefore);
   for (const key of removed) patch.remove([...TEMPLATE_ANNOTATIONS, key]);
   return patch.operations;
 }

@@ -4,7 +4,7 @@
  * as absent.
  */
 import { isRollingOut, type Progress } from "../../model/adoption/growth.ts";
-import { ADOPTED, ANNOTATION, PREFIX } from "../../model/names.ts";
+import { ADOPTED, ANNOTATION, AUTH_BEFORE, PREFIX } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings/settings.ts";
 import { keysWithMistypedPrefix } from "../../model/settings/unknown-keys.ts";
 import { asNumber, asObject, asString, at, field, objects, parseAnnotation, type StringMap, stringMap } from "../json.ts";
@@ -31,6 +31,8 @@ export interface WorkloadFacts {
   readonly record: AdoptionRecord;
   /** the annotation from which `record` was read */
   readonly recordText: string | undefined;
+  /** the annotation AUTH_BEFORE */
+  readonly authBefore: string | undefined;
 
   readonly replicas: number;
   readonly isPaused: boolean;
@@ -95,7 +97,8 @@ export function readWorkload(value: unknown): WorkloadFacts {
   const isRolling = isRollingOut(progress);
   const hasRolledOut = (needed: number): boolean => !isRolling && count("status", "readyReplicas") >= Math.min(needed, replicas);
   const mistyped = new Set(keysWithMistypedPrefix(annotations));
-  const isUnknown = (key: string): boolean => key.startsWith(PREFIX) && key !== ADOPTED && !SETTINGS.includes(key);
+  const isUnknown = (key: string): boolean =>
+    key.startsWith(PREFIX) && key !== ADOPTED && key !== AUTH_BEFORE && !SETTINGS.includes(key);
   return {
     kind,
     name: asString(at(value, "metadata", "name")) ?? "",
@@ -108,6 +111,7 @@ export function readWorkload(value: unknown): WorkloadFacts {
     unknownAnnotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => isUnknown(key) || mistyped.has(key))),
     record: readRecord(annotations[ADOPTED], hasRolledOut),
     recordText: annotations[ADOPTED],
+    authBefore: annotations[AUTH_BEFORE],
     replicas,
     isPaused: at(value, "spec", "paused") === true,
     selectorKeys: readSelectorKeys(at(value, "spec", "selector")),

@@ -17,6 +17,7 @@ import { howToFollow, whatWillHappen } from "./adoption-summary.ts";
 import { type Findings, NO_FINDINGS, type PlannedChange, runChecks } from "./checks.ts";
 import { copySettings, removalWarnings } from "./copied-settings.ts";
 import { ownFailoverRefusal } from "./own-failover.ts";
+import { nextAuthBefore } from "./password-steps.ts";
 import { planRollOut, type RollOutPlan } from "./roll-out.ts";
 import { describeChange, runsPlain, type WorkloadChange } from "./transition.ts";
 import { rollOutPatch, workloadPatch } from "./workload-patch.ts";
@@ -67,7 +68,8 @@ export function injectWorkload(value: unknown, context: WorkloadContext): Inject
   // The API server itself refuses a workload without a pod template.
   if (!workload.has.template) return { operations: [], warnings, errors: [], auditAnnotations };
 
-  const operations = workloadPatch(workload, settings, plan, nextRecord(change, adoption, plan));
+  const remembered = { record: nextRecord(change, adoption, plan), authBefore: nextAuthBefore(change) };
+  const operations = workloadPatch(workload, settings, plan, remembered);
   return { operations, warnings: [...warnings, ...removalWarnings(settings)], errors: [], auditAnnotations };
 }
 

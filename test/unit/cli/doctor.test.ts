@@ -283,7 +283,7 @@ const CASES: [string, (facts: Facts) => Partial<Facts>, Finding["level"], string
     "warning",
     "data",
     /no password/,
-    /The password/,
+    /auth-optional/,
   ],
   [
     "one password for two groups",

@@ -175,7 +175,7 @@ describe("explain reads the other objects of the files", () => {
 
   test.each<[says: string, verdict: string, documents: string[]]>([
     ["the group has no password", WORKS, [BY_OPTION, login("")]],
-    ["adding one later needs a stop", WORKS, [manifest({})]],
+    ["It can gain one later without a stop", WORKS, [manifest({})]],
     ["CPU limit of 48m", WORKS, [manifest({}, { resources: { limits: { cpu: "48m" } } })]],
     ["CPU limit of 500m", WORKS, [manifest({}, { resources: { limits: { cpu: 0.5 } } })]],
     ["the password in Secret login, key word", WORKS, [BY_OPTION, login("hunter2")]],

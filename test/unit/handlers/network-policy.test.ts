@@ -76,6 +76,25 @@ test("only members reach the guard, with and without a policy that denies all tr
   }
 });
 
+test("a second port for TLS is limited like the first, also while a server is silent, and opens when it is gone", () => {
+  const facts = expand({ redis: { a: "master 9", b: "timeout" }, service: { selects: "a" } });
+  const [answering, silent] = facts.members;
+  const withPort = (port: string) => ({ ...answering, redis: { ...answering?.redis, parameters: { "tls-port": port } } });
+  const own = { metadata: { name: "cache-redis-ha", namespace: "shop", labels: { "app.kubernetes.io/managed-by": "redis-ha" } } };
+  let policy: NetworkPolicy | undefined;
+  const reaching = (members): End[] => {
+    const seen = networkPolicyFacts(GROUP, PODS, asMap(policy === undefined ? [] : [policy]));
+    const [change] = networkPolicyChanges(seen, settings("namespace"), PEERS, facts.masterService, members) ?? [];
+    if (change !== undefined) policy = { ...own, spec: change.write.spec };
+    return [CLIENT, STRANGER].filter((from) => blocking([policy], from, MEMBER, 6380).length === 0);
+  };
+  expect(reaching([withPort("0")])).toEqual([CLIENT, STRANGER]);
+  expect(reaching([withPort("6380")])).toEqual([CLIENT]);
+  expect(reaching(undefined), "after a restart of the handlers").toEqual([CLIENT]);
+  expect(reaching([withPort("0"), silent])).toEqual([CLIENT]);
+  expect(reaching([withPort("0")])).toEqual([CLIENT, STRANGER]);
+});
+
 test("only redis-ha reaches the archiver", () => {
   const archived = { ...settings("namespace"), archive: { kind: "s3", bucket: "backups", path: "", pathStyle: false } } as const;
   const policies = [other("cache-redis-ha", networkPolicySpec(archived, PEERS, false))] as Parameters<typeof blocking>[0];

@@ -111,6 +111,7 @@ describe("each annotation", () => {
     ["fromSecret", "old", { fromSecret: "old" }],
     ["fromTime", "2026-03-01T13:00:00+01:00", { fromTimeMs: Date.UTC(2026, 2, 1, 12) }],
     ["fromFollow", "true", { fromFollow: true }],
+    ["authOptional", "true", { authOptional: true }],
     ["exporter", "true", { exporter: true }],
   ];
   /** The annotations that mean nothing alone get the one that they need. */
@@ -199,6 +200,7 @@ describe("each annotation", () => {
     ["fromTime", "2026-03-01T12:00:00"],
     ["fromTime", "2026-02-30T12:00:00Z"],
     ["fromFollow", "yes"],
+    ["authOptional", "yes"],
     ["exporter", "yes"],
   ];
   test.each(refused)("%s: %j is refused and named", (name, text) => {

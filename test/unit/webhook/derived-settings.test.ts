@@ -161,9 +161,9 @@ test("a Secret that an earlier release has derived stays, and still follows afte
 });
 
 test.for<[JsonObject, JsonObject, string, string]>([
-  [{}, inSecret("one"), "gets a password", "secret:one/pw"],
+  [{}, inSecret("one"), "needs a step between", "secret:one/pw"],
   [inSecret("one"), {}, "auth=secret:one/pw", "none"],
-  [literal(WORD), {}, "loses its password", "none"],
+  [literal(WORD), {}, "auth=secret:cache-redis-ha-copy/password", "none"],
 ])("from %j to %j is refused, and follows without pods", ([from, to, message, auth]) => {
   const old = adopted(from);
   expect(applied(old, to).errors.join()).toContain(message);

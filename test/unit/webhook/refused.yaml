@@ -108,8 +108,8 @@
     spec: { hostNetwork: true, containers: [{ name: a, image: redis }, { name: b, image: redis }] }
   errors:
     - 'redis-ha.io/cluster: the annotation says "cache", the label of the same name "queue"; remove one of the two'
-    - 'redis-ha.io/quorum: "many" is not allowed; use a whole number from 1 to 1000'
     - 'redis-ha.io/auth: "hunter2" is not allowed; use generated, none, container, or secret:NAME/KEY (a Secret of the same namespace)'
+    - 'redis-ha.io/quorum: "many" is not allowed; use a whole number from 1 to 1000'
     - "redis-ha.io/container is missing: this pod has several containers, so say which one runs Redis; use one of: a, b"
     - "spec.hostNetwork: true is not allowed: pods of one node would share an address, and Sentinel identifies servers only by their address; use the pod network"
 

@@ -1,0 +1,32 @@
+/** The steps by which a running group gains a password or loses it (docs/password.md). Each takes all workloads of the group. */
+import { ANNOTATION } from "../names.ts";
+import { change, joined, say, type Wording, wait } from "./advice.ts";
+import { type AdvisedWorkload, onWorkload, setAnnotations } from "./kubectl.ts";
+
+type Workloads = readonly AdvisedWorkload[];
+
+/** One workload after the other, so that the group never lacks pods of two. */
+function step(workloads: Workloads, values: Readonly<Record<string, string | null>>): Wording {
+  const commands = workloads.map((workload, at) => {
+    const set = setAnnotations(workload, values);
+    return at === workloads.length - 1 ? set : say`${set} && ${onWorkload(workload, "rollout status")}`;
+  });
+  return joined(commands, " && ");
+}
+
+export const ON_PASSWORD_STEPS = {
+  addOptionalPassword: change(
+    (workloads: Workloads, auth: string = "generated") =>
+      say`give it a password that is still optional (docs/password.md): ${step(workloads, { [ANNOTATION.auth]: auth, [ANNOTATION.authOptional]: "true" })}`,
+  ),
+  demandPassword: change(
+    (workloads: Workloads) =>
+      say`when all clients log in as the user default with the password, demand it: ${step(workloads, { [ANNOTATION.authOptional]: null })}`,
+  ),
+  /** @param auth replaces `container`, with which a password cannot be optional */
+  openAgain: change((workloads: Workloads, auth?: string) => {
+    const values = { ...(auth !== undefined && { [ANNOTATION.auth]: auth }), [ANNOTATION.authOptional]: "true" };
+    return say`make the password optional, which opens the group to everybody: ${step(workloads, values)}`;
+  }),
+  awaitRollout: wait((workload: AdvisedWorkload) => say`wait for its end: ${onWorkload(workload, "rollout status")}`),
+};
