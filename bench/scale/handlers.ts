@@ -21,6 +21,8 @@ export interface ProcessOptions {
   readonly profiles?: string | undefined;
   /** the memory limit from which the heap size is computed, in MiB; default: 256, as in the manifests */
   readonly memory?: string | undefined;
+  /** the path of a bundle; default: that of this checkout */
+  readonly program?: string | undefined;
   readonly "watch-secrets"?: boolean | undefined;
 }
 
@@ -42,7 +44,7 @@ export class HandlersProcess {
 
   /** Starts one handlers process on the control plane machine of the test cluster. */
   static async start(layout: Layout, number: number, options: ProcessOptions): Promise<HandlersProcess> {
-    return new HandlersProcess(await bundle(), layout, number, options);
+    return new HandlersProcess(options.program ?? (await bundle()), layout, number, options);
   }
 
   private constructor(bundled: string, layout: Layout, number: number, options: ProcessOptions) {

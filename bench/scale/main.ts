@@ -25,6 +25,7 @@ const values = readOptions("bench:scale", "Measures the handlers with many simul
   failovers: { type: "string", default: "20", help: "the number of single failovers" },
   memory: { type: "string", help: "imitate this memory limit of the handlers, in MiB" },
   "watch-secrets": { type: "boolean", help: "let the handlers watch Secrets" },
+  program: { type: "string", help: "run the handlers from this bundle, such as dist/redis-ha.cjs of another release" },
   store: { type: "string", help: "keep the API server's objects in this folder for the next run" },
   json: { type: "string", help: "write the results to this file" },
   profiles: { type: "string", help: "write CPU profiles to this folder" },
@@ -61,6 +62,7 @@ async function measure(bed: Bed): Promise<void> {
   const [leader, follower] = [await start(0, "leader"), await start(1, "follower")];
   const startedAt = Date.now();
   await step("wait until the groups are calm", () => sleep(SETTLE_MS));
+  await leader.untilOk(names.length);
   const parts = new Set(values.parts.split(","));
   if (parts.has("idle"))
     await phase(bed, "idle", leader, () => measureIdle(results, layout, { leader, follower }, Number(values.seconds)));

@@ -62,6 +62,7 @@ export class Group {
       round: () => this.#round(),
       state: () => this.#plan?.state,
       needsMaster: () => this.#needsMaster(),
+      leads: () => options.source.leading(),
       pauseMs: () => this.#pauseMs(),
       onError: (err) => {
         options.metrics.unhandledErrors.inc();

@@ -18,6 +18,8 @@ export interface RoundsOptions {
   readonly state: () => Plan["state"] | undefined;
   /** whether clients may be waiting for a change of master */
   readonly needsMaster: () => boolean;
+  /** whether this process holds the Lease */
+  readonly leads: () => boolean;
   /** how long to wait for the next round if no event comes, in ms */
   readonly pauseMs: () => number;
   readonly onError: (error: unknown) => void;
@@ -130,6 +132,11 @@ export class Rounds {
   #planNext(): void {
     const pauseMs = this.#options.pauseMs();
     const isUrgent = pauseMs < ROUTINE.roundMs || this.#options.state() === "masterless";
-    this.#timer = setTimeout(isUrgent ? this.#start : () => this.#enqueue(this.#isCalm ? "calm" : "unsettled"), pauseMs);
+    this.#timer = setTimeout(isUrgent ? this.#start : () => this.#enqueue(this.#queue), pauseMs);
+  }
+
+  get #queue(): keyof typeof ROUTINE.everyMs {
+    if (!this.#isCalm) return "unsettled";
+    return this.#options.leads() ? "calm" : "following";
   }
 }

@@ -49,7 +49,11 @@ export class Schedule {
   readonly first = new FirstRounds();
   /** limits the routine dry runs of all groups (lookups/rehearsal.ts) */
   readonly rehearsals = new TokenBucket(REHEARSAL.pace);
-  readonly #queues = { calm: new Queue(ROUTINE.everyMs.calm), unsettled: new Queue(ROUTINE.everyMs.unsettled) };
+  readonly #queues = {
+    calm: new Queue(ROUTINE.everyMs.calm),
+    following: new Queue(ROUTINE.everyMs.following),
+    unsettled: new Queue(ROUTINE.everyMs.unsettled),
+  };
 
   /** Queues `start`, and calls it when its turn comes. With few groups, there is no wait. */
   add(queue: keyof typeof ROUTINE.everyMs, start: Start): void {
@@ -63,7 +67,7 @@ export class Schedule {
 
   /** How many groups wait for their turn. */
   get waiting(): number {
-    return this.#queues.calm.waiting.size + this.#queues.unsettled.waiting.size;
+    return Object.values(this.#queues).reduce((sum, { waiting }) => sum + waiting.size, 0);
   }
 }
 

@@ -30,9 +30,10 @@ export const ROUTINE = {
   calmAfterMs: 15_000,
   /**
    * A rate limit: the minimum interval between two rounds that start from the same queue. Calm groups wait in the queue
-   * `calm`, and all other groups in the queue `unsettled`.
+   * `calm`, and all other groups in the queue `unsettled`. A process that does not lead acts only on events, so its calm groups
+   * wait in the slow queue `following`.
    */
-  everyMs: { calm: 25, unsettled: 20 },
+  everyMs: { calm: 40, following: 200, unsettled: 20 },
   /**
    * Limits how many groups open their first connections concurrently (`atOnce`). A group makes room for the next group
    * when it reaches the state `ok`, or after `turnMs`.
@@ -42,5 +43,5 @@ export const ROUTINE = {
    * The interval between two reads of a group's Secrets: `min(least + forEachGroup × queued groups, most)`. The
    * interval grows with the number of groups to limit the load on the API server.
    */
-  secretMs: { least: 30_000, forEachGroup: 1000, most: 270_000 },
+  secretMs: { least: 30_000, forEachGroup: 1000, most: 255_000 },
 } as const;

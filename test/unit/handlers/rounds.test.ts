@@ -10,7 +10,7 @@ afterEach(() => void vi.useRealTimers());
 function begin(schedule: Schedule, options: Partial<RoundsOptions> = {}) {
   const round = vi.fn(() => Promise.resolve());
   const usual = { namespace: "large", round, pauseMs: () => ROUTINE.roundMs, onError: () => undefined };
-  const rounds = new Rounds({ schedule, state: () => "ok", needsMaster: () => false, ...usual, ...options });
+  const rounds = new Rounds({ schedule, state: () => "ok", needsMaster: () => false, leads: () => true, ...usual, ...options });
   rounds.begin();
   return { rounds, round };
 }
@@ -44,4 +44,30 @@ test("after an event for all groups, a calm group does not go back behind the ot
   expect(round).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(150 * ROUTINE.everyMs.unsettled);
   expect(round).toHaveBeenCalledOnce();
+});
+
+test("a follower polls its calm groups less often, but an event starts a round at once, and the Lease within a turn", async () => {
+  const schedule = new Schedule();
+  let leads = false;
+  const all = Array.from({ length: 100 }, () => begin(schedule, { leads: () => leads }));
+  const roundsIn = async (ms: number): Promise<number> => {
+    for (const { round } of all) round.mockClear();
+    await vi.advanceTimersByTimeAsync(ms);
+    return all.reduce((sum, { round }) => sum + round.mock.calls.length, 0);
+  };
+  await roundsIn(3 * ROUTINE.calmAfterMs);
+  expect(await roundsIn(10_000)).toBe(10_000 / ROUTINE.everyMs.following);
+
+  const [disturbed] = all;
+  disturbed?.round.mockClear();
+  disturbed?.rounds.wake();
+  expect(disturbed?.round).toHaveBeenCalledOnce();
+
+  leads = true;
+  for (const { round } of all) round.mockClear();
+  for (const { rounds } of all) rounds.wakeInTurn();
+  await vi.advanceTimersByTimeAsync(all.length * ROUTINE.everyMs.unsettled);
+  expect(all.filter(({ round }) => round.mock.calls.length === 0)).toEqual([]);
+  await roundsIn(10_000);
+  expect(await roundsIn(10_000)).toBeGreaterThanOrEqual(10_000 / ROUTINE.everyMs.calm);
 });
