@@ -14,6 +14,7 @@ const ALONE = ["address-reuse", "strangers", "guard-pause", "webhook-rollout", "
 /** These files take longest. They begin first, so that the parallel test clusters finish at about the same time. */
 const LONG = [
   "alerts",
+  "password-steps-failover",
   "own-file",
   "pool-rules",
   "advice-protection",
@@ -28,6 +29,7 @@ const LONG = [
   "users",
   "leave-group",
   "three-deployments",
+  "password-steps",
 ];
 
 /** Without earlier timings, Vitest begins with the largest files. These are small, but compute for long. */
@@ -38,7 +40,7 @@ const indexIn = (names: readonly string[], path: string): number =>
 
 export const runsAlone = (path: string): boolean => indexIn(ALONE, path) >= 0;
 
-const isLong = (path: string): boolean => indexIn(LONG, path) >= 0 || path.includes(SIMULATED);
+export const isLong = (path: string): boolean => indexIn(LONG, path) >= 0 || path.includes(SIMULATED);
 
 /** A file with a lower number begins earlier. */
 const positionOf = (path: string): number => (isLong(path) ? -2 : indexIn(ALONE, path));

@@ -49,6 +49,7 @@ const CI_ON_CLUSTER = [
   "leave-group",
   "life",
   "minority",
+  "password-steps",
   "planned-changes",
   "pod-name",
   "pool",
@@ -65,7 +66,7 @@ const ONE_IMAGE = "docker.io/library/redis:7";
 const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
 /** The core uses the images that the demo has packed. The first build of the Dockerfile takes minutes. */
 const WITH_PACKED_IMAGES = { REDIS_HA_E2E_PROJECT_IMAGES: "packed" };
-/** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests, and run at every size. */
+/** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests. */
 const SEEDS = { quick: "25", core: "250" } as const;
 /** Node keeps compiled code here. Otherwise each thread of the simulator strips the types of hundreds of files anew. */
 const WITH_COMPILE_CACHE = { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/node") };
@@ -118,7 +119,8 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "unit tests, scenarios",
     limitMinutes: 25,
     from: {
-      quick: vitest("unit*", "default", [], WITH_COMPILE_CACHE),
+      quick: vitest("unit*", "default", [], { ...WITH_COMPILE_CACHE, REDIS_HA_PLANS: "20" }),
+      core: vitest("unit*", "default", [], WITH_COMPILE_CACHE),
       all: vitest("unit*", "default", [], { ...WITH_COMPILE_CACHE, ...FULL_RUN }),
     },
   },

@@ -12,6 +12,7 @@ import { readOptions } from "./options.ts";
 import { type Continued, continueStage } from "./resume/continue.ts";
 import { fingerprintOf } from "./resume/fingerprint.ts";
 import { lineOf } from "./resume/journal.ts";
+import { limitedTo, parseShard, SHARD_VARIABLE, shareOf } from "./shard.ts";
 import { chooseStages } from "./stage-choice.ts";
 import { type Result, sumOf } from "./stage-result.ts";
 import { checkoutAt, ROOT, type Run, seconds } from "./stage-runners.ts";
@@ -34,6 +35,7 @@ const values = readOptions(
     all: { type: "boolean", help: "every stage in full" },
     only: { type: "string", help: "these stages, separated by commas; in full unless a size is given" },
     except: { type: "string", help: "all stages but these, separated by commas" },
+    shard: { type: "string", help: "only part K of N, as K/N; the N parts together are the whole run" },
     resume: { type: "boolean", help: "only the files that have not yet passed with the present code of the product" },
     repeat: { type: "string", help: "run the chosen stages this many times, and list each test that did not always pass" },
   },
@@ -43,6 +45,9 @@ const roundsWanted = Number(values.repeat ?? 1);
 if (!Number.isSafeInteger(roundsWanted) || roundsWanted < 1) refuse(`--repeat ${values.repeat}: use a whole number from 1`);
 if (values.resume && roundsWanted > 1)
   refuse("--resume leaves out what has passed, so --repeat would not repeat it; use one of them");
+const shard = values.shard === undefined ? undefined : parseShard(values.shard);
+if (values.shard !== undefined && shard === undefined) refuse(`--shard ${values.shard}: use K/N with K from 1 to N, such as 2/6`);
+if (values.shard !== undefined) process.env[SHARD_VARIABLE] = values.shard;
 const checkout = checkoutAt(ROOT);
 
 function refuse(problem: string): never {
@@ -114,18 +119,36 @@ async function runStage(name: string, stage: Stage, run: Run, inBackground: bool
   return finished;
 }
 
-/** Runs the stages with these names in the order of STAGES, and returns their results by name. */
-async function runStages(wanted: readonly string[], logs: string): Promise<Round> {
+/** What each of these stages runs at this size, and in this part. A stage without anything to run is left out. */
+async function runsOf(names: readonly string[]): Promise<ReadonlyMap<string, Run>> {
+  const runs = Object.entries(STAGES).flatMap(([name, stage]) => {
+    const run = runAt(size, stage);
+    return run === undefined || !names.includes(name) ? [] : [[name, run] as const];
+  });
+  if (shard === undefined) return new Map(runs);
+  const checks = new Map<string, string[]>();
+  for (const [name, run] of runs)
+    checks.set(
+      name,
+      (await run.checks(checkout)).map((check) => check.name),
+    );
+  const share = shareOf(checks, shard);
+  const withWork = runs.filter(([name]) => share.get(name)?.length !== 0);
+  return new Map(withWork.map(([name, run]) => [name, limitedTo(run, share.get(name) ?? [])]));
+}
+
+/** Runs the stages in the order of STAGES, and returns their results by name. */
+async function runStages(runs: ReadonlyMap<string, Run>, logs: string): Promise<Round> {
   const started = new Map<string, Promise<Finished>>();
   for (const [name, stage] of Object.entries(STAGES)) {
     for (const [earlier, running] of started) if (STAGES[earlier]?.inBackgroundUntil === name) await running;
-    const run = runAt(size, stage);
-    if (run === undefined || !wanted.includes(name)) continue;
+    const run = runs.get(name);
+    if (run === undefined) continue;
     if (stopped) {
       started.set(name, Promise.resolve({ ...failedStage(name, "stopped before it began"), tookMs: 0, filesLeftOut: 0 }));
       continue;
     }
-    const inBackground = stage.inBackgroundUntil !== undefined && name !== wanted.at(-1);
+    const inBackground = stage.inBackgroundUntil !== undefined && name !== [...runs.keys()].at(-1);
     const running = runStage(name, stage, run, inBackground, join(logs, name));
     started.set(name, running);
     if (!inBackground) await running;
@@ -150,9 +173,10 @@ function printStandings(round: Round): void {
 }
 
 function printStages(rounds: readonly Round[]): void {
+  const notRun = shard === undefined ? "not selected (npm test -- --all)" : `not in part ${values.shard}`;
   for (const name of Object.keys(STAGES)) {
     const summaries = rounds.flatMap((round) => round.get(name) ?? []).map(summaryOf);
-    for (const line of summaries.length > 0 ? summaries : [skippedStages.get(name) ?? "not selected (npm test -- --all)"])
+    for (const line of summaries.length > 0 ? summaries : [skippedStages.get(name) ?? notRun])
       console.log(`${name.padEnd(11)} ${line}`);
   }
   console.log(`${"in all".padEnd(11)} ${seconds(performance.now())}`);
@@ -160,7 +184,7 @@ function printStages(rounds: readonly Round[]): void {
 
 const skippedStages = await prepareMachine(chosen()).catch((error: unknown) => refuse(String(error)));
 for (const [name, why] of skippedStages) console.log(`== ${name}: ${why}`);
-const wanted = chosen().filter((name) => !skippedStages.has(name));
+const wanted = await runsOf(chosen().filter((name) => !skippedStages.has(name)));
 const rounds: Round[] = [];
 for (let number = 1; number <= roundsWanted && !stopped; number += 1) {
   if (roundsWanted > 1) console.log(`\n==== round ${number} of ${roundsWanted}`);

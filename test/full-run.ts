@@ -20,7 +20,10 @@ type Subject =
 
 /** Use it as `test.runIf(isFullRun())(…)`, so that the test is counted when it is left out. */
 export const isFullRun = (subject?: Subject): boolean =>
-  env.REDIS_HA_TESTS === FULL_RUN.REDIS_HA_TESTS || (subject !== undefined && env[`REDIS_HA_${subject}`] === "all");
+  env.REDIS_HA_TESTS === FULL_RUN.REDIS_HA_TESTS || (subject !== undefined && isExhaustive(subject));
+
+/** Only the subject's own switch asks for every cell or repetition. A full run takes a sample. */
+export const isExhaustive = (subject: Subject): boolean => env[`REDIS_HA_${subject}`] === "all";
 
 /**
  * Like `test.for(cases)` or `describe.for(cases)`, but skips the cases that are not chosen:

@@ -18,16 +18,13 @@ permissions:
 
 jobs:
   test:
-    # GitHub's own runners end a job after 360 minutes. If a full run needs more, name your own runner in this variable.
     runs-on: ${{ (inputs.all || github.event_name == 'schedule') && vars.FULL_RUN_RUNNER || 'ubuntu-24.04' }}
-    # More than the limits of either part in scripts/stages.ts.
-    timeout-minutes: 540
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
-        command: >-
-          ${{ fromJSON((inputs.all || github.event_name == 'schedule')
-          && '["npm test -- --all --except cluster", "npm test -- --all --only parts,cluster"]' || '[".ci/run"]') }}
+        # The parts of a full run, or 0 for .ci/run. No part sees the others, so they skip the test that each right is used.
+        part: ${{ fromJSON((inputs.all || github.event_name == 'schedule') && '[1, 2, 3, 4, 5, 6]' || '[0]') }}
     # As in `npm run suite -- fresh`: Debian 12 with its own Node and npm, micromamba, and root. A full run also needs Go.
     container:
       image: docker.io/library/golang:1.26-bookworm
@@ -49,7 +46,7 @@ jobs:
           apt-get install --yes --no-install-recommends nodejs npm
           /usr/share/miniconda/bin/conda create --yes --prefix /opt/micromamba --override-channels --channel conda-forge micromamba=2.9.0
           ln -s /opt/micromamba/bin/micromamba /usr/local/bin/
-      - run: ${{ matrix.command }}
+      - run: ${{ matrix.part == 0 && '.ci/run' || format('npm test -- --all --shard {0}/6', matrix.part) }}
   # The demo with the official images of Redis and Node, as an ordinary user. The runner has Docker, kind, kubectl and Node.
   kind:
     runs-on: ubuntu-24.04

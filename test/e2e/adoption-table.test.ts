@@ -7,7 +7,7 @@ import { describe, expect } from "vitest";
 import { ANNOTATION } from "../../model/names.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { CELLS, type Cell, titleOf } from "../adoption-table.ts";
-import { forChosen, isFullRun } from "../full-run.ts";
+import { forChosen, isExhaustive, isFullRun } from "../full-run.ts";
 import { commandsIn, GROUP, KEYS, PASSWORD, Plain, STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
 
@@ -17,29 +17,41 @@ const ALWAYS = [
   "StatefulSet of 1, memory, OnDelete",
   "StatefulSet of 3, claim templates, default",
 ];
+/** With those above: each row of the table, and each strategy of each kind. */
+const IN_FULL_RUN = [
+  "Deployment of 1, memory, Recreate",
+  "Deployment of 1, memory, no surge",
+  "Deployment of 3, memory, maxUnavailable",
+  "Deployment of 1, claim, Recreate",
+  "Deployment of 3, claim, default",
+  "StatefulSet of 3, memory, partition",
+  "StatefulSet of 1, claim, default",
+  "StatefulSet of 3, claim, Parallel",
+  "StatefulSet of 1, claim templates, Parallel",
+  "StatefulSet of 1, claim templates, partition",
+  "StatefulSet of 2, claim templates, OnDelete",
+];
+const isChosen = (title: string): boolean =>
+  isExhaustive("ADOPTION") || ALWAYS.includes(title) || (ALL && IN_FULL_RUN.includes(title));
 const LIMIT = { timeout: 480_000 };
 const ONE: Cell = { kind: "Deployment", strategy: "maxUnavailable", pods: 1, storage: "memory" };
 
 const TITLED_CELLS = CELLS.map((cell) => [titleOf(cell), cell] as const);
 
-forChosen(test.concurrent, TITLED_CELLS, ([title]) => ALL || ALWAYS.includes(title))(
-  "%s",
-  LIMIT,
-  async ([, cell], { k8s, space }) => {
-    const plain = new Plain(k8s, space, cell);
-    await plain.start();
-    if (cell.outcome === "refused") {
-      await plain.runPrinted(commandsIn(await plain.change("annotate", GROUP)));
-      await plain.untilGroup();
-      expect(await plain.keys()).toBe(KEYS);
-      return;
-    }
-    await plain.losesNothingIn(async () => {
-      expect(await plain.change("annotate", GROUP)).toBe("");
-      await plain.untilGroup(cell.pods);
-    });
-  },
-);
+forChosen(test.concurrent, TITLED_CELLS, ([title]) => isChosen(title))("%s", LIMIT, async ([, cell], { k8s, space }) => {
+  const plain = new Plain(k8s, space, cell);
+  await plain.start();
+  if (cell.outcome === "refused") {
+    await plain.runPrinted(commandsIn(await plain.change("annotate", GROUP)));
+    await plain.untilGroup();
+    expect(await plain.keys()).toBe(KEYS);
+    return;
+  }
+  await plain.losesNothingIn(async () => {
+    expect(await plain.change("annotate", GROUP)).toBe("");
+    await plain.untilGroup(cell.pods);
+  });
+});
 
 test.concurrent(
   "a Deployment with maxUnavailable 1, another port and a literal password keeps its clients",

@@ -1,6 +1,7 @@
 /**
  * Tests that a planned change of master shows clients only a closed connection. REDIS_HA_HANDOVER=all repeats each kind
  * of change: 20 hand-overs, 20 deletions of the master's pod, 5 hand-overs beside a deleted replica, and 5 roll-outs.
+ * A full run makes each change twice.
  */
 
 import { expect } from "vitest";
@@ -10,11 +11,12 @@ import { gapText } from "../../scripts/driver/client-pod.ts";
 import { type Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import type { HoldersOptions } from "../../scripts/writer/holders.ts";
-import { isFullRun } from "../full-run.ts";
+import { isExhaustive, isFullRun } from "../full-run.ts";
 import { verdict } from "./lib/fault.ts";
 import { test } from "./lib/scenario.ts";
 
 const ALL = isFullRun("HANDOVER");
+const timesOf = (usual: number, exhaustive: number): number => (isExhaustive("HANDOVER") ? exhaustive : ALL ? 2 : usual);
 const EXPECTED = { replicas: 2, sentinels: 3 };
 const EACH = 2;
 /** The kinds of failure that are no reply of a server. */
@@ -32,16 +34,16 @@ const handOver = ({ k8s, namespace }: Group) =>
   k8s.kube.mergePatch(PATH.services(namespace, "cache-master"), { metadata: { annotations: { [REQUEST.handover]: "any" } } });
 
 const CHANGES: readonly Change[] = [
-  { what: "hand-over", times: ALL ? 20 : 1, make: handOver },
+  { what: "hand-over", times: timesOf(1, 20), make: handOver },
   {
     what: "deletion of the master's pod",
-    times: ALL ? 20 : 1,
+    times: timesOf(1, 20),
     make: ({ k8s, namespace }, master) => k8s.kube.remove(PATH.pods(namespace, master)),
   },
   {
     // A drain does this if its node has the master and a replica.
     what: "hand-over beside a deleted replica",
-    times: ALL ? 5 : 0,
+    times: timesOf(0, 5),
     continuing: 1,
     make: async (group, master) => {
       const replica = (await group.redises()).find(({ pod }) => pod !== master);
@@ -51,7 +53,7 @@ const CHANGES: readonly Change[] = [
   },
   {
     what: "roll-out",
-    times: ALL ? 5 : 0,
+    times: timesOf(0, 5),
     make: async ({ k8s, namespace }) => {
       await k8s.kubectl(["-n", namespace, "rollout", "restart", "deployment/cache"]);
       await k8s.kubectl(["-n", namespace, "rollout", "status", "deployment/cache", "--timeout=120s"], { timeoutMs: 130_000 });
