@@ -1,6 +1,6 @@
 /** Builds the kubectl commands of the catalogue from the facts of a workload. */
 import type { Workload } from "../adoption/comparison.ts";
-import { ANNOTATION } from "../names.ts";
+import { ADOPTED, ANNOTATION } from "../names.ts";
 import { shell } from "../text/shell.ts";
 import { command, type Wording } from "./advice.ts";
 
@@ -36,11 +36,17 @@ interface WorkloadObject extends WithMetadata {
   readonly spec?: { readonly template?: WithMetadata } | undefined;
 }
 
+/** An `auth` that an adoption has derived gives way to an annotation of the workload, as if it were one. */
+function withDerivedAuth(own: Annotations = {}): Annotations {
+  const [, derived] = /"redis-ha\.io\/auth":"([^"]+)"/.exec(own[ADOPTED] ?? "") ?? [];
+  return derived === undefined ? own : { [ANNOTATION.auth]: derived, ...own };
+}
+
 export const asAdvised = (kind: Workload["kind"], { metadata, spec }: WorkloadObject): AdvisedWorkload => ({
   kind,
   namespace: metadata?.namespace ?? "",
   name: metadata?.name ?? "",
-  annotations: { own: metadata?.annotations ?? {}, template: spec?.template?.metadata?.annotations ?? {} },
+  annotations: { own: withDerivedAuth(metadata?.annotations), template: spec?.template?.metadata?.annotations ?? {} },
 });
 
 export const inNamespace = (namespace: string, ...parts: readonly string[]): Wording =>

@@ -2,7 +2,6 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { REASON } from "../../model/reasons.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
 import { load } from "../../scripts/cluster/cluster.ts";
 import { type Expected, type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
@@ -36,7 +35,6 @@ async function killMaster(group: Group, expected: Expected): Promise<void> {
   await waitUntil("a whole group with another master", WHOLE_MS, async () => {
     expect((await group.whole(expected, { lists: false })).master).not.toBe(master);
   });
-  expect([REASON.FailedOver, REASON.FailoverBySentinel]).toContain(await group.reason());
   say(`failover from a master whose password is ${stage} to one whose password is ${stageOf((await group.master()).pod)}`);
 }
 

@@ -59,14 +59,13 @@ test.concurrent("old and new clients write through all steps, forth and back", L
   expect(await clients.untilStage("none", EXPECTED)).toEqual([]);
   await clients.stop("old");
   await clients.stop("new");
-  const changes = (await group.history()).map(({ reason }) => reason).filter((reason) => reason !== REASON.Bootstrapped);
-  expect(new Set([...changes, await group.reason()])).toEqual(new Set([REASON.HandedOver]));
+  expect(await cache.events(), "each change of master was planned").not.toMatch(/^(MasterDead|FailedOver|FailoverBySentinel):/m);
 });
 
 for (const kind of ["deployment", "statefulset"] as const)
   test.concurrent.runIf(isFullRun())(`an adopted ${kind} undoes each step`, LONG, async ({ k8s, space }) => {
     const cache = new Cache(k8s, space.namespace, kind);
-    const clients = new Clients(space.group());
+    const clients = new Clients(space.group(), {}, "cache");
     const undo = async (): Promise<string> => await cache.change("rollout undo");
     await cache.startPlain({ spec: kind === "statefulset" ? { serviceName: "cache" } : {} });
     await cache.adopt(`${ANNOTATION.replicas}=3`);
@@ -74,19 +73,25 @@ for (const kind of ["deployment", "statefulset"] as const)
     await clients.untilStage("none", EXPECTED);
     await clients.start("old");
 
-    const firstStep = async (): Promise<void> => {
-      const fixes = await untilAdvised(space.namespace, "addOptionalPassword");
-      const [, command = ""] = /still optional \(docs\/password\.md\): (.*)/.exec(fixes) ?? [];
-      await follow({ ...ADVICE.addOptionalPassword([cache.workload]), text: command, commands: [command] }, fixes);
-      expect(await clients.untilStage("optional", EXPECTED)).toEqual([]);
+    // Where the annotations are, and so the command, changes with each undo.
+    const runPrinted = async (output: () => Promise<string>, before: string): Promise<string> => {
+      const pattern = new RegExp(`${before}: (kubectl .*)`);
+      const [, command = ""] = pattern.exec(await untilPrinted(output, pattern)) ?? [];
+      await follow({ ...ADVICE.demandPassword([]), text: command, commands: [command] }, command);
+      return command;
     };
-    await firstStep();
+    const firstStep = async (): Promise<string> => {
+      const command = await runPrinted(() => untilAdvised(space.namespace, "addOptionalPassword"), "password\\.md\\)");
+      expect(await clients.untilStage("optional", EXPECTED)).toEqual([]);
+      return command;
+    };
+    expect(await firstStep()).toContain(" annotate ");
     await undo();
     expect(await clients.untilStage("none", EXPECTED)).toEqual([]);
     await firstStep();
     await clients.start("new");
     await clients.stop("old");
-    await cache.change("annotate", `${ANNOTATION.authOptional}-`);
+    await runPrinted(cache.status, "demand it");
     expect(await clients.untilStage("required", EXPECTED)).toEqual([]);
     await undo();
     expect(await clients.untilStage("optional", EXPECTED)).toEqual([]);

@@ -43,7 +43,7 @@ function stepOf({ old, template }: WorkloadChange): PasswordStep | undefined {
 
 const advised = (workload: WorkloadFacts, namespace: string): AdvisedWorkload => ({
   ...workloadNamed(namespace, workload),
-  annotations: { own: workload.ownSettings, template: workload.template.annotations },
+  annotations: { own: { ...workload.record.settings, ...workload.ownSettings }, template: workload.template.annotations },
 });
 
 const areOpposite = (one: string | undefined, other: Stage): boolean =>

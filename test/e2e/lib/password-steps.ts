@@ -22,31 +22,32 @@ export function stageOf({ spec }: Pod): Stage {
   return names.includes(ENV.password) ? "required" : "none";
 }
 
-const ANONYMOUS: Target = { host: "cache-master", port: REDIS_PORT };
 const ERROR_REPLY = /^[A-Z]+$/;
 
 export class Clients {
   readonly #group: Group;
+  readonly #anonymous: Target;
   readonly #pods = new Map<"old" | "new", ClientPod>();
   readonly #writing = new Set<"old" | "new">();
   readonly #options: { waitFor?: number };
 
   /** The group's own checks send no password until the new client starts. */
-  constructor(group: Group, options: { waitFor?: number } = {}) {
+  constructor(group: Group, options: { waitFor?: number } = {}, service = "cache-master") {
+    this.#anonymous = { host: service, port: REDIS_PORT };
     this.#group = group;
     this.#options = options;
     this.#pods.set("old", group.client);
     group.user = "default";
-    group.own = { service: ANONYMOUS.host, password: undefined };
+    group.own = { service: this.#anonymous.host, password: undefined };
   }
 
   /** The old client sends no password. The new one sends the user `default` with the password. */
   async start(kind: "old" | "new"): Promise<void> {
     const { k8s, namespace } = this.#group;
-    if (kind === "new") this.#group.own = { service: ANONYMOUS.host, password: await this.#group.password() };
+    if (kind === "new") this.#group.own = { service: this.#anonymous.host, password: await this.#group.password() };
     const pod = this.#pods.get(kind) ?? (await ClientPod.start(k8s, namespace, "new-client"));
     this.#pods.set(kind, pod);
-    await pod.startWriters(kind === "old" ? ANONYMOUS : await this.#group.throughService(), {
+    await pod.startWriters(kind === "old" ? this.#anonymous : await this.#group.throughService(), {
       writers: 2,
       pauseMs: 20,
       ...this.#options,
