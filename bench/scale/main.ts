@@ -66,6 +66,8 @@ async function measure(bed: Bed): Promise<void> {
   const parts = new Set(values.parts.split(","));
   if (parts.has("idle"))
     await phase(bed, "idle", leader, () => measureIdle(results, layout, { leader, follower }, Number(values.seconds)));
+  // Before the faults, whose requests would count too.
+  if (parts.has("secrets")) await step("count rare requests", () => measureRareRequests(results, layout, startedAt));
   if (parts.has("single")) await phase(bed, "single failovers", leader, () => measureSingle(failovers));
   if (parts.has("answers")) await measureAnswers(results, layout, leader);
   if (parts.has("together"))
@@ -81,9 +83,12 @@ async function measure(bed: Bed): Promise<void> {
         await leader.untilOk(names.length);
       });
     }
-  if (parts.has("secrets")) await step("count rare requests", () => measureRareRequests(results, layout, startedAt));
   results.add("highest memory, MiB", { leader: leader.memoryMiB("VmHWM"), follower: follower.memoryMiB("VmHWM") });
-  if (parts.has("leader")) await phase(bed, "killed leader", follower, () => measureChange(leader, follower, failovers));
+  // Many failovers at once can keep the API server from renewing the Lease in time.
+  const hasSwapped = (await follower.overview()).replica.leads;
+  results.add("the Lease has moved to the follower (1: yes)", Number(hasSwapped));
+  const [killed, survivor] = hasSwapped ? [follower, leader] : [leader, follower];
+  if (parts.has("leader")) await phase(bed, "killed leader", survivor, () => measureChange(killed, survivor, failovers));
   failovers.stop();
 }
 
@@ -116,7 +121,6 @@ async function measureSingle(failovers: Failovers): Promise<void> {
 
 /** Kills the leader of the handlers and a Redis master at the same moment, and times the recovery. */
 async function measureChange(leader: HandlersProcess, follower: HandlersProcess, failovers: Failovers): Promise<void> {
-  if ((await follower.overview()).replica.leads) throw new Error("the leader has lost the Lease during the run");
   const leadsAll = async (): Promise<true | undefined> => {
     const { replica, groups } = await follower.overview();
     return (replica.leads && groups.filter(({ state }) => state === "ok").length >= names.length - 1) || undefined;
