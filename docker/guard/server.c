@@ -10,7 +10,7 @@
 #include "direct.h"
 #include "memory.h"
 
-enum { ASKS_ROLE = 'r', ASKS_PAUSE = 'p', ASKS_TITLE = 't', ASKS_STANDING = 's' };
+enum { ASKS_ROLE = 'r', ASKS_PAUSE = 'p', ASKS_TITLE = 't', ASKS_STANDING = 's', ASKS_MINIMUM = 'm' };
 
 /* Stays closed if the guard can ask directly. */
 static struct client server;
@@ -119,7 +119,7 @@ static bool take_replies(replication_reader *read_replication) {
       is_master = strstr(reply, "\nrole:master") != NULL;
       if (!is_master) hold.cause = NULL;
       if (kind == ASKS_PAUSE && hold.cause != NULL) take_pause(reply);
-      read_replication(reply, kind == ASKS_STANDING);
+      read_replication(reply, kind == ASKS_STANDING || kind == ASKS_MINIMUM);
     } else if (strstr(reply, "BUSY") == NULL) {
       /* redis-cli connects again by itself. If that fails too, a new one reads the renewed certificates. */
       has_failed = true;
@@ -165,10 +165,10 @@ void show_state(const char *state, int connected, int peers) {
 
 void show_standing(const char *standing) { title.standing = standing; }
 
-bool ask_with_replication(const char *commands) {
+bool ask_with_replication(enum subject subject, const char *commands) {
   char request[2 * TEXT];
   snprintf(request, sizeof request, "%s\ninfo replication", commands);
-  return ask_server(ASKS_STANDING, request);
+  return ask_server(subject == ABOUT_MINIMUM ? ASKS_MINIMUM : ASKS_STANDING, request);
 }
 
 void watch_replies(void) { watched_at = tick; }

@@ -36,11 +36,14 @@ bool has_replied_lately(void);
 
 bool is_unpaused_master(void);
 
+/* A stopped server answers nothing, and an open request about min-replicas-to-write must not keep it from stepping down. */
+enum subject { ABOUT_STANDING, ABOUT_MINIMUM };
+
 /*
- * Sends lines of commands and then INFO replication, unless the last such request is unanswered. Returns whether it
- * sent them. The reply goes to the reader of talk_to_server.
+ * Sends lines of commands and then INFO replication, unless the last request about this subject is unanswered. Returns
+ * whether it sent them. The reply goes to the reader of talk_to_server.
  */
-bool ask_with_replication(const char *commands);
+bool ask_with_replication(enum subject subject, const char *commands);
 
 /*
  * Writes a line with the command that stores the guard's present state, and returns its length, which is below TEXT.

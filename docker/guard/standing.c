@@ -40,7 +40,7 @@ static struct {
 
 /* The replica-priority that this guard has replaced by 0. 0: there is nothing to restore. */
 static long saved_priority;
-static enum request { RESIGN, RESUME, WITHDRAW, RESTORE, READ_MINIMUM, RAISE_MINIMUM } pending;
+static enum request { RESIGN, RESUME, WITHDRAW, RESTORE } pending;
 /* Whether min-replicas-to-write must be checked, and its value. -1: not read yet. */
 static bool must_check_minimum;
 static long minimum;
@@ -171,7 +171,7 @@ static void ask_task(bool is_apart) {
 }
 
 static bool request(enum request kind, const char *commands) {
-  if (!ask_with_replication(commands)) return false;
+  if (!ask_with_replication(ABOUT_STANDING, commands)) return false;
   pending = kind;
   return true;
 }
@@ -207,11 +207,12 @@ static void check_minimum(void) {
   if (!seen.is_master || minimum >= wanted) {
     must_check_minimum = false;
   } else if (minimum < 0) {
-    request(READ_MINIMUM, "config get min-replicas-to-write");
+    ask_with_replication(ABOUT_MINIMUM, "config get min-replicas-to-write");
   } else {
     char commands[TEXT];
     sprintf(commands, "config set min-replicas-to-write %d\nconfig get min-replicas-to-write", wanted);
-    if (request(RAISE_MINIMUM, commands)) fprintf(stderr, "redis-ha: the guard raises min-replicas-to-write to %d\n", wanted);
+    if (ask_with_replication(ABOUT_MINIMUM, commands))
+      fprintf(stderr, "redis-ha: the guard raises min-replicas-to-write to %d\n", wanted);
   }
 }
 

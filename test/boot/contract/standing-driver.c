@@ -36,7 +36,8 @@ char *finish(struct task *task) {
   return verdict;
 }
 
-bool ask_with_replication(const char *commands) {
+bool ask_with_replication(enum subject subject, const char *commands) {
+  (void)subject;
   print_effect("ask", commands);
   return true;
 }
