@@ -124,8 +124,11 @@ async function check(pod: Pod, one: Case): Promise<void> {
   const stranger = await ask(pod.ip, 6379, { password: "", tls: undefined }, ["ping"]);
   expect(stranger[0]?.startsWith("NOAUTH"), one.title).toBe(one.isOptional !== true);
   if (one.isOptional) return;
+  const refusedLogins = async (): Promise<string | undefined> => (await pod.info("errorstats")).errorstat_NOAUTH;
+  const before = await refusedLogins();
+  expect(before).toMatch(/^count=[1-9]/);
   expect(await pod.probe("false"), one.title).toBe(0);
-  expect(String(await pod.call("info", "errorstats")), "the probe is no refused login").toContain("errorstat_NOAUTH:count=1\r");
+  expect(await refusedLogins(), "the probe is no refused login").toBe(before);
 }
 
 describe("who may log in as the user default", () => {
