@@ -1,7 +1,6 @@
 /** Lets a StatefulSet that starts from 0 pods create its next pod while the earlier ones load their files. */
 import type { MemberFact } from "../../../model/facts.ts";
-import { ownRedis, redisMembers } from "../../../model/members.ts";
-import { isClaim } from "../../../model/reasons.ts";
+import { lastMasterOf, ownRedis, redisMembers } from "../../../model/members.ts";
 import { NOTHING, type Policy } from "../policy.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
@@ -14,8 +13,7 @@ export const overlapLoads: Policy = ({ facts, found }) => {
   const members = redisMembers(facts);
   // A pod gets its role label when it first runs beside a master.
   const areAllNew = found.kind !== "confirmed" && members.every(({ pod }) => pod.roleLabel === undefined);
-  const record = facts.masterService?.record;
-  const isFirstStart = record === undefined || isClaim(record);
+  const isFirstStart = lastMasterOf(facts) === undefined;
   const mayHavePlainPod = facts.outsiders.length > 0 || (isFirstStart && facts.furtherOutsiders === "unread");
   if (!facts.leading || !areAllNew || mayHavePlainPod) return NOTHING;
   const loading = members.filter((member) => member.pod.ofStatefulSet === true && isLoading(member));
