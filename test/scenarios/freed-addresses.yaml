@@ -56,6 +56,18 @@ the address of a pod that is only cut off or restarts is not forgotten:
     - { at: 1s, when: it is being deleted, pods: { c: terminating }, plan: [] }
     - { at: 2s, when: it only restarts, pods: { c: restarts=1 }, redis: { c: refused }, sentinels: { c: a 7 }, plan: [] }
 
+the address of a pod that was written off is forgotten:
+  about: its node frees the address as soon as it returns
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: timeout known for=300s }
+      pods: { c: node-unreachable }
+      sentinels: { a: a 7, b: a 7, c: timeout for=300s }
+      service: *service
+      plan: []
+    - at: 1s
+      pods: { c: node-unreachable terminating slotless written-off }
+      plan: ["forget at a: 10.0.0.3"]
+
 another Redis answers at the address of a pod that was deleted by force:
   rounds:
     - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }

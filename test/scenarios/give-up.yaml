@@ -70,4 +70,4 @@ a pod that no longer counts is given up too:
       pods: { c: written-off }
       sentinels: { a: a 7 knows=b, b: a 7 knows=a, c: timeout for=20s }
       service: { selects: a, record: a epoch 7 }
-      plan: [give up c]
+      plan: ["forget at a: 10.0.0.3", give up c]

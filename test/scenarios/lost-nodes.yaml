@@ -14,8 +14,8 @@ a pod that is being deleted on a lost node is written off:
       plan: [slot lost for a]
     - at: 2s
       pods: { a: node-unreachable terminating slotless written-off }
-      plan: [slot 0 for n]
-      says: [PodWrittenOff]
+      plan: [slot 0 for n, "forget at b: 10.0.0.1"]
+      says: [PodWrittenOff, SentinelGhostForgotten]
     - at: 20s
       when: the second node is lost
       redis: { b: timeout was-master for=6s, n: replica b 1000 }
@@ -58,8 +58,8 @@ a StatefulSet does not replace the pod of a lost node:
       pods: { a: node-unreachable terminating slotless written-off stateful volume=data-a }
       sentinels: { a: timeout for=300s, b: b 8, c: b 8 }
       service: { selects: b, record: b epoch 8 }
-      plan: []
-      says: [PodWrittenOff, PodNotReplaced]
+      plan: ["forget at b: 10.0.0.1"]
+      says: [PodWrittenOff, PodNotReplaced, SentinelGhostForgotten]
       state: degraded
 
 a node that is declared gone ends the wait for its pods:

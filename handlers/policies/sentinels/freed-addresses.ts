@@ -59,8 +59,7 @@ export const freedAddresses: Policy = ({ facts, found, memory, planned = [] }): 
 };
 
 function isFreed(facts: GroupFacts, master: RedisUp, replica: PeerSeen): boolean {
-  const pods = [...facts.members, ...(facts.lost ?? [])];
-  if (pods.some((member) => member.pod.ip === replica.ip && holdsAddress(member))) return false;
+  if (facts.members.some((member) => member.pod.ip === replica.ip && holdsAddress(member))) return false;
   const link = master.replicas.find((one) => sameAddress(one, replica));
   if (link === undefined) return true;
   // The sentinel would learn this address again from the master. It belongs to a pod that the watch does not show yet, to a
@@ -69,7 +68,7 @@ function isFreed(facts: GroupFacts, master: RedisUp, replica: PeerSeen): boolean
   return link.lagS > SENTINELS.lostReplicaLagS && replica.runId !== "";
 }
 
-/** A pod that is only silent or cut off keeps its address. */
+/** A pod that is only silent or cut off keeps its address. One that was written off is no member, and loses it. */
 function holdsAddress(member: MemberFact): boolean {
   const { pod, redis } = member;
   if (pod.ended || pod.orphan || pod.hasNoSandbox === true || pod.nodeLost === "gone") return false;
