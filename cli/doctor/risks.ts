@@ -4,6 +4,7 @@ import { areCostly, selects } from "../../kube/selector.ts";
 import type { Pod } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { hasOptionalPassword } from "../../model/advice/password-steps.ts";
 import { ANNOTATION, budgetName, LABEL, masterServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings/settings.ts";
@@ -208,7 +209,7 @@ function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
   if (group.redis.some((one) => one.fact.settings.authOptional)) {
     // The check `causes` repeats what the handlers say.
     if (statusOf(facts, group)?.notices.some(({ reason }) => reason === REASON.PasswordOptional)) return [];
-    const optional = workloads.filter(({ annotations }) => annotations?.template[ANNOTATION.authOptional] === "true");
+    const optional = workloads.filter(hasOptionalPassword);
     const advice = optional.length === workloads.length ? ADVICE.demandPassword(optional) : ADVICE.readAboutPasswordChange();
     return [finding("warning", "data", `${name} is still open to everybody, because its password is optional`, advice)];
   }

@@ -5,6 +5,10 @@ import { type AdvisedWorkload, onWorkload, setAnnotations } from "./kubectl.ts";
 
 type Workloads = readonly AdvisedWorkload[];
 
+/** Whether the workload's pod template asks for an optional password. Its running pods may be a step behind. */
+export const hasOptionalPassword = ({ annotations }: AdvisedWorkload): boolean =>
+  annotations?.template[ANNOTATION.authOptional] === "true";
+
 /** One workload after the other, so that the group never lacks pods of two. */
 function step(workloads: Workloads, values: Readonly<Record<string, string | null>>): Wording {
   const commands = workloads.map((workload, at) => {

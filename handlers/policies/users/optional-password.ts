@@ -1,5 +1,6 @@
 /** Accompanies a group that gains or loses its password (docs/design/passwords.md). Pure. */
 import { ADVICE } from "../../../model/advice/catalogue.ts";
+import { hasOptionalPassword } from "../../../model/advice/password-steps.ts";
 import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
 import { redisUp } from "../../../model/members.ts";
@@ -60,7 +61,7 @@ function skippedStep(pods: readonly PodFact[], withoutPassword: readonly PodFact
 function stillOpen({ settings, passwordWorkloads }: GroupFacts): Notice | undefined {
   const workloads = ifRead(passwordWorkloads);
   if (settings.authOptional !== true || workloads === undefined) return undefined;
-  const optional = workloads.filter(({ annotations }) => annotations?.template[ANNOTATION.authOptional] === "true");
+  const optional = workloads.filter(hasOptionalPassword);
   const haveAllPassword = workloads.every(({ annotations }) => annotations?.template[ANNOTATION.auth] !== "none");
   // The rollout of the next step runs already.
   if (optional.length === 0 && workloads.length > 0) return undefined;
@@ -105,7 +106,7 @@ export const refusesLogins = (at: number, sinceOpen: SinceOpen | undefined): boo
 function refusedLogins({ at, passwordWorkloads }: GroupFacts, sinceOpen: SinceOpen | undefined): Notice | undefined {
   const workloads = ifRead(passwordWorkloads);
   if (!refusesLogins(at, sinceOpen) || workloads === undefined) return undefined;
-  const locked = workloads.filter(({ annotations }) => annotations?.template[ANNOTATION.authOptional] !== "true");
+  const locked = workloads.filter((workload) => !hasOptionalPassword(workload));
   // The user has opened the group again.
   if (locked.length === 0 && workloads.length > 0) return undefined;
   const advice = locked.length > 0 ? ADVICE.openAgain(locked) : ADVICE.readAboutPasswordChange();
