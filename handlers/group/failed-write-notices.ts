@@ -27,6 +27,7 @@ const MEANINGS: Readonly<Record<WritePurpose, Meaning>> = {
   pod: { what: "mark pod", consequence: "its role and readiness stay as they are, and a rollout or a drain can stand still" },
   eviction: { what: "evict pod", consequence: "the group's pods are not spread" },
   secret: { what: "write Secret", consequence: "pods that need it cannot start" },
+  binding: { what: "create the RoleBinding to read Secret", consequence: "it may be unable to log in to the group's servers" },
   budget: { what: "write PodDisruptionBudget", consequence: "a drain may end too many pods at once" },
   "network-policy": {
     what: "write NetworkPolicy",

@@ -9,6 +9,7 @@ import { MARK } from "../../model/names.ts";
 import type { FailedWrite, WritePurpose } from "../../model/status/failed-writes.ts";
 import { FAILED_WRITES } from "../../model/timing.ts";
 import { answerOf, isVerdict } from "../model/api-answer.ts";
+import { isFailedBinding } from "../owned/own-bindings.ts";
 
 type Write = Pick<KubeRequest, "method" | "path" | "body" | "query">;
 
@@ -70,6 +71,7 @@ export class FailedWrites {
       this.#note({ method: "PATCH", path, body, ...(query && { query }) }, answer);
     return {
       ...kube,
+      get: (path, options) => this.#noteBinding(path, kube.get(path, options)),
       request: (request) => (request.method === "GET" ? kube.request(request) : this.#note(request, kube.request(request))),
       create: (path, body, options) => this.#note({ method: "POST", path, body, ...options }, kube.create(path, body, options)),
       jsonPatch: (path, body, options) => patch(path, body, options?.query, kube.jsonPatch(path, body, options)),
@@ -88,6 +90,19 @@ export class FailedWrites {
       const isHeldByBudget = purpose === "eviction" && isThrottled(error);
       if (isConflict(error) || isNotFound(error) || isHeldByBudget) this.#failing.delete(key);
       else if (error instanceof KubeError && error.reason !== "Stopped") this.#failed(key, { purpose, name, isRehearsal }, error);
+    };
+    answer.then(() => this.#failing.delete(key), onError);
+    return answer;
+  }
+
+  /** The first read of a Secret in a namespace also writes: it creates the RoleBinding that allows it. */
+  #noteBinding<T>(path: string, answer: Promise<T>): Promise<T> {
+    const { resource, name = "" } = OBJECT_PATH.exec(path)?.groups ?? {};
+    if (resource !== "secrets") return answer;
+    const key = `binding ${name}`;
+    const onError = (error: unknown): void => {
+      if (isFailedBinding(error)) this.#failed(key, { purpose: "binding", name, isRehearsal: false }, error);
+      else this.#failing.delete(key);
     };
     answer.then(() => this.#failing.delete(key), onError);
     return answer;

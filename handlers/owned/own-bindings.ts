@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube, RequestOptions } from "../../kube/client.ts";
-import { isConflict, lacksRight } from "../../kube/error.ts";
+import { isConflict, KubeError, lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { HANDLERS_ACCOUNT, LABEL, MANAGED_BY } from "../../model/names.ts";
 
@@ -33,6 +33,10 @@ export const ownBinding = (purpose: Purpose, system: string, account: string = H
   roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: `redis-ha-${purpose}` },
   subjects: [{ kind: "ServiceAccount", name: account, namespace: system }],
 });
+
+/** Whether a request has failed because the RoleBinding that it needs could not be created. */
+export const isFailedBinding = (error: unknown): error is KubeError =>
+  error instanceof KubeError && /^POST \S+\/rolebindings: /.test(error.message);
 
 /**
  * Returns a client that creates the RoleBinding when the API server forbids reading a Secret or creating a claim, and

@@ -6,6 +6,7 @@
  * - "record": annotations and labels of a Service, such as the master record.
  * - "service": a new Service, or the repair of one.
  * - "exposure": the type of the master Service.
+ * - "binding": the RoleBinding that lets the handlers read a Secret. The write has the name of that Secret.
  */
 export type WritePurpose =
   | "route"
@@ -15,6 +16,7 @@ export type WritePurpose =
   | "pod"
   | "eviction"
   | "secret"
+  | "binding"
   | "budget"
   | "network-policy"
   | "workload"

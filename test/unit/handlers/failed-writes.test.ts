@@ -38,7 +38,8 @@ function start() {
   const answer = async () => (error === undefined ? {} : Promise.reject(error));
   const state = { leading: true };
   const failed = new FailedWrites(() => state.leading);
-  const kube = failed.watching({ request: answer, create: answer, mergePatch: answer, jsonPatch: answer } as unknown as Kube);
+  const client = { get: answer, request: answer, create: answer, mergePatch: answer, jsonPatch: answer };
+  const kube = failed.watching(client as unknown as Kube);
   return {
     state,
     send: async (write: Write, given?: Error, thenMs = 0) => {
@@ -129,6 +130,36 @@ describe("a write that goes on failing", () => {
     await send(annotate, undefined, 89_000);
     expect(warnings()).toEqual([expect.stringContaining("10.0.0.1")]);
     await vi.advanceTimersByTimeAsync(1000);
+    expect(warnings()).toEqual([]);
+  });
+});
+
+describe("the RoleBinding that the read of a Secret needs", () => {
+  const read: Write = (kube) => kube.get(PATH.secrets("shop", "own"));
+  const refusedBinding = (message: string) =>
+    errorFromAnswer(`POST ${PATH.roleBindings("shop")}`, 403, JSON.stringify({ message }), undefined);
+
+  test.each([
+    ['User "x" cannot create resource "rolebindings"', "RightsMissing", "no right to create rolebindings"],
+    ["denied: the label team is required", "ObjectNotWritten", "exempt the user"],
+    ["exceeded quota: team", "ObjectNotWritten", "describe resourcequotas"],
+  ])("refused with %s gives %s, until the read succeeds", async (answer, reason, help) => {
+    const { send, warnings } = start();
+    await send(read, refusedBinding(answer), 5000);
+    expect(warnings()).toEqual([
+      expect.stringMatching(`^${reason}: redis-ha cannot create the RoleBinding to read Secret own, so .+What helps.+${help}`),
+    ]);
+    await send(read);
+    expect(warnings()).toEqual([]);
+  });
+
+  test.each([
+    ["does not exist", refusal(404, "not found")],
+    ["may not be read", refusal(403, 'User "x" cannot get resource "secrets"')],
+  ])("is not blamed if the Secret %s", async (_, error) => {
+    const { send, warnings } = start();
+    await send(read, refusedBinding("exceeded quota: team"), 5000);
+    await send(read, error, 5000);
     expect(warnings()).toEqual([]);
   });
 });
