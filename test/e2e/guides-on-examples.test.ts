@@ -59,9 +59,14 @@ afterAll(async () => {
   k8s.close();
 });
 
+/** The guide that adds a password makes its own group, because both examples have one. The suite `guides` runs those blocks. */
+const OTHER_GROUP = /deployment[ /]queue\b/;
+
 /** The test has applied the manifest already. */
 const blocksToRun = (file: string): Block[] =>
-  blocksOf(read(file)).filter(({ notRun, commands }) => notRun === undefined && !commands.includes(QUICKSTART));
+  blocksOf(read(file)).filter(
+    ({ notRun, commands }) => notRun === undefined && !commands.includes(QUICKSTART) && !OTHER_GROUP.test(commands),
+  );
 
 async function runOn({ cache }: Running, file: string, blocks: readonly Block[] = blocksToRun(file)): Promise<void> {
   const cluster = ownCluster();
