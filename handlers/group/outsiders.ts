@@ -4,7 +4,7 @@
  * data (release).
  */
 import type { GroupFacts, MasterRecord, MemberFact, PodFact } from "../../model/facts.ts";
-import { redisMembers } from "../../model/members.ts";
+import { redisMembers, redisUp } from "../../model/members.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
@@ -98,7 +98,7 @@ export class Outsiders {
 function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): boolean {
   if (before === undefined || !mayBeOutside(redisMembers(before), record)) return false;
   if (plainPodIsCurrent(before)) return true;
-  return before.members.every(({ redis }) => redis?.state !== "up" || !hasOwnData(before, redis));
+  return !redisUp(before).some(({ redis }) => hasOwnData(before, redis));
 }
 
 /** Whether claims may have been deleted or replaced while all servers were down. A failover does not wait for this search. */

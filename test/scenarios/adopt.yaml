@@ -190,6 +190,16 @@ after an interrupted release, a new annotation starts an adoption:
       redis: { a: replica f 900 }
       plan: [adopt f by a epoch 0]
 
+the keys of a stranger at the address of a deleted pod do not prevent that adoption:
+  about: they are not the group's data
+  rounds:
+    - redis: { a: replica none 0 keys=0, b: master 5 keys=3 no-report }
+      pods: { b: orphan }
+      sentinels: { a: idle }
+      service: { selects: z, record: z epoch 0 }
+      outside: { f: master 900 keys=90 no-report }
+      plan: [copy from f to a]
+
 an empty group starts empty only after a search for outsiders:
   about: the API server did not answer, so an outsider of the workload may have the data
   rounds:

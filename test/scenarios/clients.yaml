@@ -13,6 +13,12 @@ a former master loses all clients when the DNS caches have expired:
     - { at: 65s, plan: [disconnect-all b] }
     - { at: 100s, plan: [] }
 
+a stranger at the address of a former master keeps its clients:
+  about: the pod is deleted, and another application's replica has got its address
+  rounds:
+    - *changed
+    - { at: 35s, redis: { b: replica none 5 no-report }, pods: { b: orphan }, plan: [] }
+
 without a headless name, the readers of a former master stay:
   about: a headless Service that keeps all pods is no name of the master
   rounds:

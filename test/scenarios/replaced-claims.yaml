@@ -23,6 +23,16 @@ the original of a pool is restored from a snapshot:
       service: { promote: a }
       plan: ["promote a for person after b: votes 0 epoch 8 others b told a b", mark service not halted]
 
+a stranger at the address of a deleted pod does not hide a restore:
+  about: it is a master, but that does not show that the group has kept running
+  rounds:
+    - redis: { a: replica none 400 keys=1000 rdb=-86400s, b: replica none 900 rdb=-5s, c: master 5 no-report }
+      pods: { a: volume=data, b: volume=data-1-redis-ha, c: orphan }
+      sentinels: { a: idle, b: idle }
+      service: *onSibling
+      pool: *replaced
+      plan: [mark service halted HaltedSourcesDiffer]
+
 the original of a pool is replaced by an empty claim:
   about: nobody has to choose
   rounds:

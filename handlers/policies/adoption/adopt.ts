@@ -194,7 +194,8 @@ function abandoned(facts: GroupFacts, record: MasterRecord): boolean {
   // After a release, the second Service of the group still has the record, which must not start a recovery.
   const isLeaving = members.every(({ pod }) => pod.terminating);
   if ((record.volume !== undefined && !isLeaving) || !mayBeOutside(members, record)) return false;
-  return members.length > 0 && members.every(({ redis }) => redis?.state === "up" && !redis.loading && !hasOwnData(facts, redis));
+  const haveAllAnswered = members.length > 0 && members.every(({ redis }) => redis?.state === "up");
+  return haveAllAnswered && !redisUp(facts).some(({ redis }) => redis.loading || hasOwnData(facts, redis));
 }
 
 /**

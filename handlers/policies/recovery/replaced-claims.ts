@@ -3,7 +3,7 @@
  * user's, and no recovery may overwrite them without asking (docs/design/recovery.md).
  */
 import type { ClaimFact, GroupFacts, MemberFact } from "../../../model/facts.ts";
-import { couldChooseForMs, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
+import { couldChooseForMs, ownRedis, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
@@ -40,7 +40,7 @@ function unusedRestore(facts: GroupFacts): Notice[] {
 
 /** Whether all running servers have only what they loaded at their start. Otherwise the group has not stopped. */
 export function haveAllRestarted(members: readonly MemberFact[]): boolean {
-  const servers = members.flatMap(({ redis }) => (redis?.state === "up" ? [redis] : []));
+  const servers = members.flatMap((member) => ownRedis(member) ?? []);
   return (
     servers.length > 0 && servers.every(({ role, linkDownMs }) => role === "replica" && linkDownMs === Number.MAX_SAFE_INTEGER)
   );

@@ -4,6 +4,7 @@
  */
 import { headlessNames } from "../../../model/adoption/services.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
+import { ownRedis } from "../../../model/members.ts";
 import type { DisconnectAction } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { Disconnections } from "../../../model/servers/client-errors.ts";
@@ -20,11 +21,11 @@ export const strayClients: Policy = (context): Step => {
   const actions: DisconnectAction[] = [];
   const disconnections = new Map<string, Disconnections>();
   for (const member of facts.members) {
-    const { pod, redis } = member;
+    const { pod } = member;
     const last = { routedAt: NEVER, allAt: NEVER, writersAt: NEVER, ...memory.disconnections?.get(pod.uid) };
     last.routedAt = facts.endpoints.includes(pod.uid) ? facts.at : Math.max(last.routedAt, replacedAt(member, facts));
     disconnections.set(pod.uid, last);
-    if (!mayAct || redis?.state !== "up" || redis.role !== "replica") continue;
+    if (!mayAct || ownRedis(member)?.role !== "replica") continue;
     const refusedAt = memory.clientErrors?.counts.get(pod.uid)?.refusedAt ?? NEVER;
     const isFirst = facts.at - Math.max(last.allAt, last.writersAt) >= NAMES.strayQuietMs;
     // A client that keeps coming back has the wrong address, so it is disconnected less often.
