@@ -120,7 +120,7 @@ test.runIf(isFullRun())(
     const advice = ADVICE.leaveControlPlane({ namespace: space.namespace, cluster: "cache" });
     const printed = await untilStatus(group, (status) => expect(status).toContain(advice.text));
     expect(printed).toContain("would not survive the loss of node");
-    await follow(advice, printed, { answer: "y" });
+    await follow(ADVICE.leaveControlPlane({ namespace: space.namespace, cluster: "cache" }), printed, { answer: "y" });
     await untilStatus(group, (status) => expect(status).not.toContain("only control plane"));
     expect(await nodeOfMaster(group)).not.toBe(node);
   },
