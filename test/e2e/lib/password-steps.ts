@@ -22,7 +22,9 @@ export function stageOf({ spec }: Pod): Stage {
   return names.includes(ENV.password) ? "required" : "none";
 }
 
-const ERROR_REPLY = /^[A-Z]+$/;
+const ERROR_CODE = /^[A-Z]+$/;
+/** Each switchover closes the connections. A client with a command under way sees that as one of these. */
+const CLOSED = ["ECONNRESET", "EPIPE"];
 
 export class Clients {
   readonly #group: Group;
@@ -77,7 +79,7 @@ export class Clients {
       await this.#untilWritten(pod);
       const window = await pod.window(true);
       say(`to ${stage}, ${kind} client: ${gapText(window)}, ${window.acked} writes, errors ${JSON.stringify(window.errors)}`);
-      errors.push(...noticedIn(window).filter((error) => ERROR_REPLY.test(error)));
+      errors.push(...noticedIn(window).filter((error) => ERROR_CODE.test(error) && !CLOSED.includes(error)));
     }
     return errors;
   }
