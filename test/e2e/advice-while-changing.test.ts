@@ -22,13 +22,15 @@ const standingAdvice = ({ workload }: Cache): string[] =>
     ADVICE.chooseMaxmemory(),
     ADVICE.useVolumesUnlessCache(),
     ADVICE.readAboutTls(),
-    ADVICE.readAboutAddingPassword(),
     ADVICE.requestCpu(workload, "redis"),
     ADVICE.enforcePodSecurity(workload.namespace),
     ADVICE.useMorePlaces(3, "node"),
     ADVICE.runDoctor(),
     ADVICE.seeStatus(`${workload.namespace}/cache`),
   ].map(({ text }) => text);
+
+/** The command depends on the annotations that the workload has at that moment, so only the words before it are compared. */
+const isAboutPassword = (advice: string): boolean => advice.startsWith(ADVICE.addOptionalPassword([]).text);
 
 /** Returns each advice that was printed during `work`, with one output that has it. */
 async function adviceDuring(namespace: string, work: () => Promise<void>): Promise<Map<string, string>> {
@@ -91,7 +93,8 @@ test("an adoption, a roll-out, a drain and a scaling need no repair", LONG, asyn
 
     const isWait = (advice: string): boolean => /^wait\b/.test(advice);
     expect([...seen.keys()].filter(isWait)).not.toEqual([]);
-    expect([...seen].filter(([advice]) => !isWait(advice) && !standingAdvice(cache).includes(advice))).toEqual([]);
+    const isStanding = (advice: string): boolean => standingAdvice(cache).includes(advice) || isAboutPassword(advice);
+    expect([...seen].filter(([advice]) => !isWait(advice) && !isStanding(advice))).toEqual([]);
     await cache.expectKeys();
   });
 });

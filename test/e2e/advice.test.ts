@@ -95,7 +95,7 @@ test.concurrent(
       await cache.scale(1);
 
       // Only the server can tell that this container sets no password.
-      const printed = await untilAdvised(namespace, "growToThree", "startPodsInParallel", "readAboutAddingPassword");
+      const printed = await untilAdvised(namespace, "growToThree", "startPodsInParallel", "addOptionalPassword");
       await follow(ADVICE.growToThree(cache.workload), printed);
       await cache.untilPods(3);
       const uids = async (): Promise<unknown[]> => (await cache.untilRolledOut(3)).map(({ metadata }) => metadata?.uid);
