@@ -130,7 +130,7 @@ async function expectAllProblems(k8s: K8s, { namespace }: Space, cli: CommandLin
     ["rights", "broken", /may not create secrets/],
     ["dns", "broken", /the cluster's DNS Service has no endpoints/],
     ["clock", "warning", /clock of node node-1 is at least/],
-    ["version", "hint", /1 pods were injected by another version/],
+    ["version", "hint", /pods of another version than \S+: \S+\/cache \(0\.0\.9\)/],
     ["network", "broken", /NetworkPolicy \S+\/deny blocks traffic from redis-ha to port 6379/],
     ["selector", "warning", /repaired \d+ times/],
     ["data", "warning", /min-replicas-to-write 0/],
