@@ -33,6 +33,16 @@ a stranger at the address of a deleted pod does not hide a restore:
       pool: *replaced
       plan: [mark service halted HaltedSourcesDiffer]
 
+the server of a force-deleted pod shows that the group has kept running:
+  about: its boot report tells it from a stranger, so this is no restore after a stop
+  rounds:
+    - redis: { a: replica none 400 keys=1000 rdb=-86400s, b: replica none 900 rdb=-5s, c: master 950 }
+      pods: { a: volume=data, b: volume=data-1-redis-ha, c: orphan }
+      sentinels: { a: idle, b: idle }
+      service: *onSibling
+      pool: *replaced
+      plan: ["promote c for recovery after none: votes 0 epoch 8 others a b told a b"]
+
 the original of a pool is replaced by an empty claim:
   about: nobody has to choose
   rounds:
