@@ -4,12 +4,11 @@
  * data (release).
  */
 import type { GroupFacts, MasterRecord, MemberFact, PodFact } from "../../model/facts.ts";
-import { redisMembers, redisUp } from "../../model/members.ts";
+import { redisMembers } from "../../model/members.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
-import { hasOwnData, mayBeOutside } from "../policies/adoption/adopt.ts";
-import { plainPodIsCurrent } from "../policies/recovery/newest-claim.ts";
+import { mayBeOutside, outsiderCouldWin } from "../policies/adoption/adopt.ts";
 import { haveAllRestarted } from "../policies/recovery/replaced-claims.ts";
 import { mayHaveStartedOver } from "../policies/recovery/start-over.ts";
 import type { GroupNotifier } from "../shared/notifier.ts";
@@ -97,8 +96,7 @@ export class Outsiders {
  */
 function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): boolean {
   if (before === undefined || !mayBeOutside(redisMembers(before), record)) return false;
-  if (plainPodIsCurrent(before)) return true;
-  return !redisUp(before).some(({ redis }) => hasOwnData(before, redis));
+  return outsiderCouldWin(before);
 }
 
 /** Whether claims may have been deleted or replaced while all servers were down. A failover does not wait for this search. */

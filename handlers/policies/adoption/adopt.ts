@@ -214,6 +214,10 @@ export function hasOwnData({ outsiders }: Pick<GroupFacts, "outsiders">, redis: 
   return redis.keys > 0 && !outsiders.some(({ address }) => redis.role === "replica" && sameAddress(redis.master, address));
 }
 
+/** Whether an outsider's data could be the best. Outsiders are searched only then, so nothing else may wait for that search. */
+export const outsiderCouldWin = (facts: GroupFacts): boolean =>
+  plainPodIsCurrent(facts) || !redisUp(facts).some(({ redis }) => hasOwnData(facts, redis));
+
 /**
  * Finds the outsider to copy the data from: the oldest outsider that is a master or whose role is unknown. An
  * interrupted adoption or release can leave only replicas. The result is then the oldest outsider that has data but has

@@ -31,7 +31,7 @@ import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP, CAUSES, RECOVERY } from "../../../model/timing.ts";
 import { isRestartingToLoad } from "../../model/deferred-load.ts";
-import { CHECKS_OUTSIDERS, hasOwnData, mayBeOutside } from "../adoption/adopt.ts";
+import { CHECKS_OUTSIDERS, mayBeOutside, outsiderCouldWin } from "../adoption/adopt.ts";
 import { saying, start } from "../archive/start.ts";
 import { startCandidateOf } from "../archive/start-sources.ts";
 import { toChoose, toPreview } from "../failover/promote-on-request.ts";
@@ -303,10 +303,6 @@ function waitForIntactFiles({ facts, memory, best, up }: RankedOutage): Step | u
   const message = `${best.member.pod.name} is repaired. redis-ha waits for pods that are not created yet, whose files may be intact`;
   return waiting(REASON.WaitingForPods, message, up.flatMap(readyWhileWaiting));
 }
-
-/** Outsiders are searched only in this case, so a wait for that search would not end in another. */
-const outsiderCouldWin = (facts: GroupFacts): boolean =>
-  plainPodIsCurrent(facts) || !redisUp(facts).some(({ redis }) => hasOwnData(facts, redis));
 
 function promoteBest(ranked: RankedOutage): Step {
   const { facts, best, record } = ranked;
