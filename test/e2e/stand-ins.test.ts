@@ -191,9 +191,9 @@ describe.skipIf(!ALL && condaObstacle(packagesOf(STAND_INS[ALPINE])) !== undefin
       const inPod = (script: string): Promise<string> => shell(group, metadata?.name ?? "", script);
       expect(status?.containerStatuses?.[0]?.restartCount).toBe(0);
       expect(await inPod("cat /proc/1/comm")).toBe("redis-server");
-      // Each probe sends PING without the password (docker/boot/alive).
+      // Each probe sends QUIT (docker/boot/alive).
       const statistics = await space.client.command(await group.at(status?.podIP ?? ""), "INFO", "commandstats");
-      const probes = Number(/^cmdstat_ping:.*rejected_calls=(\d+)/m.exec(String(statistics))?.[1]);
+      const probes = Number(/^cmdstat_quit:calls=(\d+)/m.exec(String(statistics))?.[1]);
       expect(probes).toBeGreaterThanOrEqual(ZOMBIES.probes);
       // A process that has just ended is a zombie for a moment. One that nobody reaps fails every try.
       await waitUntil("no zombie", 10_000, async () => expect(await inPod("ps -o stat,pid,ppid,comm")).not.toMatch(/^Z/m));
