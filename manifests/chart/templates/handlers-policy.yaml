@@ -147,10 +147,12 @@ spec:
     # The keys that stay refused in the default installation, where the handlers have their rights in all namespaces. Policy
     # engines add other keys to every object, and refusing those would stop each failover. Refused are the placeholders, the
     # keys on which this policy relies, those by which Helm and Argo CD trust a Secret, and those that open a Service to
-    # the outside. A key that makes a load balancer internal only closes it.
+    # the outside. A key that makes a load balancer internal only closes it. A write of a Deployment's status also stores
+    # its annotations, and that right reaches every Deployment, so there all keys are refused.
     - name: harmfulKeys
       expression: >-
         variables.foreignKeys.filter(key, key.startsWith('(') || key.startsWith('redis-ha.io/') || key == 'app.kubernetes.io/managed-by' ||
+        request.resource.resource == 'deployments' && request.subResource == 'status' ||
         request.resource.resource == 'secrets' &&
         (key == 'owner' && variables.labels[?key].orValue('') == 'helm' || key == 'argocd.argoproj.io/secret-type') ||
         request.resource.resource == 'services' &&
