@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2154 # user_settings, priority, first and report come from server.sh
+# shellcheck disable=SC2154 # user_settings, priority and report come from server.sh
 # Builds the configuration of a Redis server. The script reads the user's file, standard input and options as the
 # server does. Then it appends the lines of redis-ha.
 
@@ -198,7 +198,7 @@ explain_overrides() {
   fi
   setting replicaof
   [ -z "$value" ] || log "the configuration's replicaof is not used: the master is found through the sentinels"
-  our_lines | grep -Ev '^(include|appendonly) ' >"$folder/.ours.conf"
+  our_lines | grep -Ev '^appendonly ' >"$folder/.ours.conf"
   settings "$folder/.ours.conf" | while read -r key ours; do
     setting "$key" "$ours"
     [ "$value" != "$ours" ] || continue
@@ -284,12 +284,9 @@ our_lines() {
   copy_lines
   [ "${aof_ends:-no}" = no ] || echo "appendonly yes"
   line "syslog-ident $(quote "$report")"
-  line "include $(quote "$first")"
 }
 
-# first_lines IP PORT: prints the lines that start the server as a replica. They go into an included file, because
-# CONFIG REWRITE changes only the main file. When Sentinel promotes the server, CONFIG REWRITE removes `replicaof` from
-# the main file. Without the included file, the server would start as a master after DEBUG RESTART.
+# first_lines IP PORT: prints the lines that start the server as a replica.
 first_lines() {
   echo "replica-serve-stale-data no"
   # Start with priority 0, because Sentinel could otherwise promote this server before it has the group's data. The

@@ -73,7 +73,6 @@ esac
 
 folder=$HA_HOME/redis
 conf=$folder/redis.conf
-first=$folder/first.conf
 mask=$(umask)
 umask 077
 [ -d "$folder" ] || mkdir -p "$folder" || die "cannot make $folder"
@@ -174,9 +173,8 @@ fi
 # Turn the user's own `replicaof` into a comment, so that the file shows only the line that is in force.
 {
   LC_ALL=C sed -E 's/^[[:space:]]*["'\'']?([rR][eE][pP][lL][iI][cC][aA]|[sS][lL][aA][vV][eE])[oO][fF]["'\'']?[[:space:]]/# redis-ha: &/' "$draft" &&
-    our_lines
+    our_lines && first_lines "$master_ip" "$master_port"
 } >"$final" || die "cannot write $final"
-first_lines "$master_ip" "$master_port" >"$first" || die "cannot write $first"
 mv -f "$final" "$conf" || die "cannot write $conf"
 rm -f "$draft"
 umask "$mask"
@@ -206,4 +204,6 @@ while [ -n "${REDIS_HA_START_CHECK:-}" ] && [ $tries -lt 150 ] && grep -qs "^PPi
   blink
 done
 unset HA_SERVER_NAME REDIS_HA_SERVER REDIS_HA_START_CHECK
-exec "$server" "$conf"
+# With --include the server has no configuration file of its own, so it refuses CONFIG REWRITE. That command would
+# answer OK and write a file that the next start replaces.
+exec "$server" --include "$conf"

@@ -47,8 +47,8 @@ async function check(sandbox: Sandbox, command: StartCommand): Promise<void> {
   const report = parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "");
   // Only the case "a configuration file" sets `slave-serve-stale-data no`. All other cases keep the default, `yes`.
   expect(report, command.title).toMatchObject({ podUid: pod.uid, serveStaleData: command.title !== "a configuration file" });
-  // Sentinel sends CONFIG REWRITE after each change of role, so the server must be able to write its configuration.
-  expect(await pod.call("config", "rewrite"), command.title).toEqual(["OK"]);
+  // No rewritten file would outlast the next start, so the command must not answer OK.
+  expect((await pod.call("config", "rewrite"))[0], command.title).toContain("without a config file");
   if (command.says !== undefined) expect(await pod.redis.log(), command.title).toMatch(command.says);
   expect(await pod.redis.log()).not.toContain(PASSWORD);
   pod.kill();

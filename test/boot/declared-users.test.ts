@@ -109,7 +109,7 @@ test.concurrent("the boot script reports many users and their roles, and checks 
   const pod = await sandbox.pod("0");
   // A stand-in for Valkey 9.2: it notes the roles of each configuration file, and starts 9.1 without them.
   const roles = join(pod.home, "roles");
-  const standIn = `case $1 in *.conf) grep '^role ' "$1" | sed "s|^|\${1##*/} |" >>${roles}; sed -i '/^role /d' "$1" ;; esac`;
+  const standIn = `for f; do case $f in *.conf) grep '^role ' "$f" | sed "s|^|\${f##*/} |" >>${roles}; sed -i '/^role /d' "$f" ;; esac; done`;
   await sandbox.fake("valkey-server", `${standIn}\nexec ${binary.server} "$@"`);
   const file = join(pod.home, "user.conf");
   await writeFile(file, `role reader ~* +@read\nuser default on >${GROUP_PASSWORD} ~* &* +@all\n`);

@@ -1,6 +1,6 @@
 /**
  * A server must never start as a master (law 1 in docs/principles.md). This also applies to DEBUG RESTART, which
- * bypasses the boot script and reads the file that CONFIG REWRITE wrote.
+ * bypasses the boot script.
  */
 import { expect, test } from "vitest";
 import { PLACEHOLDER } from "../../model/names.ts";
@@ -9,10 +9,8 @@ import { serverBinaries } from "../servers/install.ts";
 import { Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
 
-test("a master that restarts itself with its rewritten configuration is a waiting replica", async () => {
+test("a master that restarts itself is a waiting replica", async () => {
   for (const binary of await serverBinaries()) {
-    // Use a password without quotes. CONFIG REWRITE of Valkey 8.1.1 does not escape them, so the server could not read
-    // its own configuration at the restart.
     const sandbox = await Sandbox.make(binary, "dash", "a-plain-password");
     try {
       const pod = await sandbox.pod();
@@ -27,7 +25,7 @@ test("a master that restarts itself with its rewritten configuration is a waitin
       expect(parseBootReport((await pod.config("syslog-ident"))["syslog-ident"] ?? "")?.priority).toBe(70);
       expect(await pod.call("set", "key", "value")).toEqual(["OK"]);
       // Send CONFIG REWRITE, as Sentinel does after it has reconfigured a server.
-      expect(await pod.call("config", "rewrite")).toEqual(["OK"]);
+      expect((await pod.call("config", "rewrite"))[0]).toContain("without a config file");
       await pod.call("debug", "restart");
       await until("the server again", async () => (await pod.role()).startsWith(`slave ${pod.ip} ${PLACEHOLDER.port}`));
       expect((await pod.call("get", "key"))[0], `${binary.name} ${binary.version}`).toContain("MASTERDOWN");
