@@ -9,8 +9,10 @@ import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
+import { asObject } from "../../webhook/json.ts";
+import type { Remark, Server } from "../../webhook/pod/server-checks.ts";
 import type { PrintedPod } from "../status/printed.ts";
-import type { Facts, Finding } from "./findings.ts";
+import { type Check, type Facts, type Finding, finding } from "./findings.ts";
 import { advisedWorkload } from "./workloads.ts";
 
 export interface GroupPods {
@@ -62,6 +64,16 @@ export const ofNewestPods = (facts: Facts, check: (newest: NewestPod) => Finding
     const server = newest.pod.spec?.containers.find(({ name }) => name === newest.fact.settings.container);
     return check({ group, ...newest, server, workload: advisedWorkload(facts, newest.pod) });
   });
+
+/** Runs one of the checks that the webhook and `explain` have too. `joint` follows the group's name in a message. */
+export const ofServers =
+  (check: (server: Server) => Remark[], name: string, joint = " "): Check =>
+  (facts) =>
+    ofNewestPods(facts, ({ group, pod, fact, server, workload }) =>
+      check({ pod: asObject(pod) ?? {}, container: asObject(server) ?? {}, settings: fact.settings, workload }).map(
+        ({ problem, advice, isHint }) => finding(isHint ? "hint" : "warning", name, group.name + joint + problem, advice),
+      ),
+    );
 
 /** The namespaces that have a group, each once. */
 export const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];

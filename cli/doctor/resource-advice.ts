@@ -2,11 +2,11 @@
 
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { cpuLimitText, LEAST_CPU_LIMIT } from "../../model/servers/cpu-limit.ts";
-import { thousandths } from "../../model/settings/quantity.ts";
+import { amountOf } from "../../model/servers/resources.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
+import { SERVER_CHECKS } from "../../webhook/pod/server-checks.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
-import { type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
+import { type NewestPod, ofNewestPods, ofServers, printedPodsOf } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";
 
 /**
@@ -17,14 +17,6 @@ const HEADROOM = { advised: 2, risky: 1.5 } as const;
 /** `maxmemory 1gb` under a limit of `2G` is about twice, although the units differ by 7 %. */
 const TOLERANCE = 0.9;
 const MIB = 1024 * 1024;
-
-type Side = "requests" | "limits";
-
-/** The container's own value, or else the value for the whole pod. In thousandths; undefined if neither is set. */
-function amountOf({ pod, server }: NewestPod, side: Side, resource: "cpu" | "memory"): number | undefined {
-  const quantity = server?.resources?.[side]?.[resource] ?? pod.spec?.resources?.[side]?.[resource];
-  return quantity === undefined ? undefined : thousandths(quantity);
-}
 
 const reserve = ({ workload, server }: NewestPod, bytes: number): Advice =>
   ADVICE.reserveMemory(workload, server?.name ?? "redis", bytes);
@@ -39,10 +31,8 @@ export const memory: Check = (facts) =>
 
 function memoryFindings(facts: Facts, newest: NewestPod, maxmemory: number | undefined): Finding[] {
   const { name } = newest.group;
-  const [request, limit] = (["requests", "limits"] as const).map((side) => (amountOf(newest, side, "memory") ?? 0) / 1000) as [
-    number,
-    number,
-  ];
+  const request = amountOf(newest.server, newest.pod.spec, "requests", "memory") / 1000;
+  const limit = amountOf(newest.server, newest.pod.spec, "limits", "memory") / 1000;
   const hint = (message: string, mend: Advice): Finding[] => [finding("hint", "memory", message, mend)];
 
   if (maxmemory === undefined) {
@@ -76,15 +66,4 @@ function memoryFindings(facts: Facts, newest: NewestPod, maxmemory: number | und
   return [];
 }
 
-export const cpu: Check = (facts) =>
-  ofNewestPods(facts, (newest) => {
-    const { name } = newest.group;
-    const limit = amountOf(newest, "limits", "cpu");
-    if (limit !== undefined)
-      return [
-        finding(limit < LEAST_CPU_LIMIT ? "warning" : "hint", "cpu", `${name} ${cpuLimitText(limit)}`, ADVICE.removeCpuLimit()),
-      ];
-    if (amountOf(newest, "requests", "cpu")) return [];
-    const message = `${name} has no CPU request, so on a busy node its servers get almost no CPU time`;
-    return [finding("hint", "cpu", message, ADVICE.requestCpu(newest.workload, newest.server?.name ?? "redis"))];
-  });
+export const cpu = ofServers(SERVER_CHECKS.cpu, "cpu");

@@ -5,14 +5,13 @@ import type { Pod } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { hasOptionalPassword } from "../../model/advice/password-steps.ts";
-import { ANNOTATION, budgetName, LABEL, masterServiceName } from "../../model/names.ts";
+import { ANNOTATION, budgetName, LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { minReplicasFor } from "../../model/settings/settings.ts";
 import { awaitsGrant } from "../../model/volumes/pool.ts";
-import { asObject } from "../../webhook/json.ts";
-import { codeThatNeedsMaster } from "../../webhook/pod/start-code.ts";
+import { SERVER_CHECKS } from "../../webhook/pod/server-checks.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
-import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, printedPodsOf } from "./group-pods.ts";
+import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, ofServers, printedPodsOf } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";
 import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
 import { exposingServices } from "./service-check.ts";
@@ -43,7 +42,7 @@ export const volumes: Check = (facts) => [
   ...ofNewestPods(facts, (newest) => unusedVolume(facts, newest)),
 ];
 
-export const startCode: Check = (facts) => ofNewestPods(facts, codeForMaster);
+export const startCode = ofServers(SERVER_CHECKS.startCode, "data", ": ");
 
 export const ownPasswords: Check = (facts) => {
   const groups = groupsOf(facts);
@@ -54,7 +53,7 @@ export const ownPasswords: Check = (facts) => {
 export const writeSettings: Check = (facts) =>
   ofNewestPods(facts, (newest) => whileWaiting(awaitedSize(facts, newest.group), minReplicas(newest)));
 
-export const imageTags: Check = (facts) => ofNewestPods(facts, floatingImage);
+export const imageTags = ofServers(SERVER_CHECKS.image, "data");
 
 export const budgets: Check = (facts) => groupsOf(facts).flatMap((group) => disruption(group, facts));
 
@@ -166,19 +165,6 @@ function unusedVolume(facts: Facts, newest: NewestPod): Finding[] {
   return [finding("warning", "data", message, setOption("dir", mountPath))];
 }
 
-function codeForMaster({ group, pod, fact, server }: NewestPod): Finding[] {
-  const [podJson, container] = [asObject(pod), asObject(server)];
-  if (podJson === undefined || container === undefined) return [];
-  return codeThatNeedsMaster({ pod: podJson, container }).map((place) =>
-    finding(
-      "warning",
-      "data",
-      `${group.name}: ${place}. Each server starts as a replica, and refuses that write`,
-      ADVICE.writeThroughService(fact.settings.masterService ?? masterServiceName(group.cluster)),
-    ),
-  );
-}
-
 /**
  * Finds pods that share a PersistentVolumeClaim. The webhook refuses such workloads, but not while it is down.
  */
@@ -248,19 +234,6 @@ function minReplicas(newest: NewestPod): Finding[] {
       ),
     );
   return found;
-}
-
-function floatingImage({ group: { name }, workload, server }: NewestPod): Finding[] {
-  const image = server?.image ?? "";
-  if (/[:@]/.test(image.split("/").at(-1) ?? "") && !image.endsWith(":latest")) return [];
-  return [
-    finding(
-      "warning",
-      "data",
-      `${name} runs ${image}: a pod that restarts may get another server version, and an older version cannot read the data of a newer one`,
-      ADVICE.pinServerImage(workload, server?.name ?? "redis", image.replace(/:latest$/, "")),
-    ),
-  ];
 }
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, facts: Facts): Finding[] {

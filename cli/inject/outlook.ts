@@ -2,12 +2,10 @@
 
 import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
-import { ADVICE } from "../../model/advice/catalogue.ts";
-import { cpuLimitText, LEAST_CPU_LIMIT } from "../../model/servers/cpu-limit.ts";
-import { thousandths } from "../../model/settings/quantity.ts";
+import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/status/causes.ts";
 import { asObject, asString, at, type JsonObject, named } from "../../webhook/json.ts";
-import type { ServerInPod } from "../../webhook/pod/password-source.ts";
+import { SERVER_CHECKS, type Server } from "../../webhook/pod/server-checks.ts";
 import type { Explanation } from "./explain.ts";
 import type { Foreseen } from "./foreseen.ts";
 import { configurationOutlook } from "./outlook-configuration.ts";
@@ -45,16 +43,20 @@ export async function outlookOf(
   return [
     ...(await passwordOutlook(server, pod.settings, objects)),
     ...configurationOutlook(server, pod, objects),
-    ...cpuOutlook(server),
+    ...serverOutlook({
+      ...server,
+      settings: pod.settings,
+      workload: workloadNamed(namespace, { kind: String(admitted.kind), name }),
+    }),
     ...ofCluster,
   ];
 }
 
-function cpuOutlook({ pod, container }: ServerInPod): Foreseen[] {
-  const quantity = at(container, "resources", "limits", "cpu") ?? at(pod, "spec", "resources", "limits", "cpu");
-  const limit = thousandths(String(quantity));
-  if (!(limit > 0 && limit < LEAST_CPU_LIMIT)) return [];
-  // A change of the template alone would restart the plain Redis.
-  const help = `in the change that adds the annotations, or after it, ${ADVICE.removeCpuLimit().text}`;
-  return [{ kind: "warns", text: withHelp(`Redis ${cpuLimitText(limit)}`, help) }];
-}
+/** The checks of which the webhook does not warn. A change of the template alone would restart the plain Redis. */
+const serverOutlook = (server: Server): Foreseen[] =>
+  [...SERVER_CHECKS.cpu(server), ...SERVER_CHECKS.image(server)]
+    .filter(({ isHint }) => !isHint)
+    .map(({ problem, advice }) => ({
+      kind: "warns",
+      text: withHelp(`Redis ${problem}`, `in the change that adds the annotations, or after it, ${advice.text}`),
+    }));

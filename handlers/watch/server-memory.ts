@@ -2,6 +2,7 @@
 import type { Pod } from "../../kube/types.ts";
 import { MAX_NAME_LENGTH } from "../../model/names.ts";
 import type { ServerMemory } from "../../model/servers/full-syncs.ts";
+import { amountOf } from "../../model/servers/resources.ts";
 import { thousandths } from "../../model/settings/quantity.ts";
 
 const bytesOf = (quantity: unknown): number => thousandths(quantity) / 1000;
@@ -11,10 +12,11 @@ export function serverMemory({ spec, status }: Pod, server: string | undefined):
   const container = spec?.containers.find(({ name }) => name === server);
   const wanted = container?.resources?.limits?.memory;
   // After a resize, the spec has the new limit before the container does.
-  const applied = status?.containerStatuses?.find(({ name }) => name === server)?.resources?.limits?.memory;
+  const running = status?.containerStatuses?.find(({ name }) => name === server);
+  const isApplied = wanted !== undefined && running?.resources?.limits?.memory !== undefined;
   const ofPod = spec?.resources?.limits?.memory;
-  const memoryLimit = bytesOf(wanted === undefined ? ofPod : (applied ?? wanted));
-  if (!(memoryLimit > 0)) return {};
+  const memoryLimit = amountOf(isApplied ? running : container, spec, "limits", "memory") / 1000;
+  if (memoryLimit === 0) return {};
   const restarts = container?.resizePolicy?.some((one) => one.resourceName === "memory" && one.restartPolicy !== "NotRequired");
   if (container === undefined || ofPod !== undefined || restarts || container.name.length > MAX_NAME_LENGTH)
     return { memoryLimit };

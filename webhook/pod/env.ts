@@ -15,7 +15,7 @@ import {
   systemSecretName,
 } from "../../model/names.ts";
 import { hasGuard } from "../../model/servers/guard.ts";
-import { thousandths } from "../../model/settings/quantity.ts";
+import { amountOf } from "../../model/servers/resources.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asNumber, at, covers, field, type JsonObject, named, objects } from "../json.ts";
 import type { Patch, Path } from "./patch.ts";
@@ -136,8 +136,8 @@ function password({ auth, authOptional, users, cluster }: GroupSettings): JsonOb
  */
 function backlog({ pod, target, redis }: PodView): number | undefined {
   if (!redis) return undefined;
-  const limit = at(target.object, "resources", "limits", "memory") ?? at(pod, "spec", "resources", "limits", "memory");
-  return Math.min(BACKLOG_BYTES, Math.floor(thousandths(limit) / 1000 / 16) || BACKLOG_BYTES);
+  const limit = amountOf(target.object, pod.spec, "limits", "memory");
+  return Math.min(BACKLOG_BYTES, Math.floor(limit / 1000 / 16) || BACKLOG_BYTES);
 }
 
 export function text(name: string, value: string): JsonObject {

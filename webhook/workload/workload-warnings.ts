@@ -1,15 +1,13 @@
 /** Warnings about a workload that the webhook accepts as it is. */
 
-import { ADVICE } from "../../model/advice/catalogue.ts";
-import { ANNOTATION, masterServiceName } from "../../model/names.ts";
+import { ANNOTATION } from "../../model/names.ts";
 import type { Role } from "../../model/settings/annotation-table.ts";
 import { isInline, siblingsOf } from "../../model/volumes/pool.ts";
 import { lacksModel, siblingSize } from "../../model/volumes/sibling-spec.ts";
-import { codeThatNeedsMaster } from "../pod/start-code.ts";
+import { SERVER_CHECKS, serviceOf } from "../pod/server-checks.ts";
 import { hostPortOf, serverIn, unusedClaimTemplateOf } from "../pod/template-reader.ts";
 import { claimWayOf } from "./claim-per-pod.ts";
 import { guardWarnings } from "./guard-warnings.ts";
-import { memoryWarnings } from "./memory-warnings.ts";
 import { runsPlain, type WorkloadChange } from "./transition.ts";
 
 /** How many pods of each role a group needs to survive the loss of one. */
@@ -92,9 +90,9 @@ export function shrinkWarnings(
 
 /** What is doubtful about the workload itself. Such a warning is given once, with the change that causes it. */
 export function standingWarnings(change: WorkloadChange, replicas: number): string[] {
-  const { workload, template, settings, storage, isInGroup } = change;
+  const { workload, settings, storage, isInGroup } = change;
   if (!isInGroup) return [];
-  const warnings = [...guardWarnings(settings, replicas), ...memoryWarnings(template), ...serverWarnings(change)];
+  const warnings = [...guardWarnings(settings, replicas), ...serverWarnings(change)];
   // A `none` that an adoption has derived changes nothing for the user, and `doctor` lists that risk.
   const isChosen = (workload.ownSettings[ANNOTATION.auth] ?? workload.template.annotations[ANNOTATION.auth]) === "none";
   if (isChosen && workload.record.settings[ANNOTATION.auth] === undefined)
@@ -116,11 +114,12 @@ export function standingWarnings(change: WorkloadChange, replicas: number): stri
 
 /** What the server's container expects in vain. */
 function serverWarnings({ workload, template, settings }: WorkloadChange): string[] {
-  const server = settings.role === "sentinel" ? undefined : serverIn(template);
+  const server = serverIn(template);
   if (server === undefined) return [];
-  const service = settings.masterService ?? masterServiceName(settings.cluster);
-  const instead = ADVICE.writeThroughService(service).text;
-  const warnings = codeThatNeedsMaster(server).map((place) => `${place}, which starts as a replica and refuses that: ${instead}`);
+  const warnings = SERVER_CHECKS.maxmemory(server).map(({ problem, advice }) => `${problem}; ${advice.text}`);
+  if (settings.role === "sentinel") return warnings;
+  warnings.push(...SERVER_CHECKS.startCode({ ...server, settings }).map(({ problem, advice }) => `${problem}: ${advice.text}`));
+  const service = serviceOf(settings);
   const hostPort = hostPortOf(server, settings.port);
   if (hostPort !== undefined)
     warnings.push(`hostPort ${hostPort} does not follow the master: clients that write there must use Service ${service}`);
