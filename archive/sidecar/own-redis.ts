@@ -1,7 +1,7 @@
 /** The Redis of the archiver's pod: the way to it, and the logins that it accepts. */
 import { hash, timingSafeEqual } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { PLAYER } from "../../model/archive/archiver.ts";
 import { TLS_FILES } from "../../model/names.ts";
 import type { ArchiverSettings } from "../../model/settings/archive-settings.ts";
@@ -44,6 +44,15 @@ export class OwnRedis {
     if (tlsFolder === undefined) return undefined;
     const read = (name: string): string => readFileSync(join(tlsFolder, name), "utf8");
     return { cert: read(TLS_FILES.certificate), key: read(TLS_FILES.key) };
+  }
+
+  /** The CAs that the Redis trusts, if it demands a certificate of its clients (docker/boot/tls.sh). */
+  authorityOfClients(): string | undefined {
+    const { tlsFolder, workFolder } = this.#settings;
+    const folder = join(dirname(workFolder), "redis");
+    const demand = join(folder, "tls-auth-clients");
+    if (tlsFolder === undefined || !existsSync(demand) || readFileSync(demand, "utf8").trim() !== "yes") return undefined;
+    return readFileSync(join(folder, TLS_FILES.authority), "utf8");
   }
 
   readonly endpoint = (): Endpoint => {

@@ -1,7 +1,7 @@
 /** The archiver's port. It speaks enough of the Redis protocol for the handlers' links and for a replica. */
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { createSecureContext, type SecureContext, TLSSocket } from "node:tls";
+import { createServer as createTlsServer, type Server as TlsServer } from "node:tls";
 import { type ArchiverStatus, archiverInfo, type Order, parseOrder } from "../../model/archive/archiver.ts";
 import { Feed } from "../play/feed.ts";
 import { requestsOf } from "../play/requests.ts";
@@ -31,13 +31,18 @@ export class Port {
   readonly #served: Served;
   readonly #server: Server;
   readonly #clients = new Set<Client>();
-  #secure: { readonly cert: string; readonly context: SecureContext } | undefined;
+  /** It does not listen, and only makes the handshakes. `files` tells when it is outdated. */
+  #secure: { readonly files: string; readonly server: TlsServer } | undefined;
 
   constructor(redis: OwnRedis, served: Served) {
     this.#redis = redis;
     this.#served = served;
     this.#server = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: SIDECAR.keepAliveMs }, (socket) => {
-      this.#serve(socket.on("error", () => undefined)).catch(() => socket.destroy());
+      try {
+        this.#accept(socket.on("error", () => undefined));
+      } catch {
+        socket.destroy();
+      }
     });
   }
 
@@ -61,8 +66,29 @@ export class Port {
     for (const { socket } of this.#clients) socket.destroy();
   }
 
-  async #serve(plain: Socket): Promise<void> {
-    const socket = this.#secured(plain);
+  #accept(plain: Socket): void {
+    const serve = (socket: Socket): void => {
+      this.#serve(socket).catch(() => socket.destroy());
+    };
+    const certificate = this.#redis.certificate();
+    if (certificate === undefined) {
+      serve(plain);
+      return;
+    }
+    const ca = this.#redis.authorityOfClients();
+    const files = `${certificate.cert}${ca}`;
+    if (this.#secure?.files !== files) {
+      const options = { ...certificate, ca, requestCert: ca !== undefined, rejectUnauthorized: true };
+      const server = createTlsServer({ ...options, handshakeTimeout: SIDECAR.loginMs }, (socket) => {
+        socket.on("error", () => socket.destroy());
+        serve(socket);
+      });
+      this.#secure = { files, server: server.on("tlsClientError", (_, socket) => socket.destroy()) };
+    }
+    this.#secure.server.emit("connection", plain);
+  }
+
+  async #serve(socket: Socket): Promise<void> {
     const client: Client = { socket, rights: this.#redis.anonymous };
     const timer = setTimeout(() => client.rights === "none" && socket.destroy(), SIDECAR.loginMs);
     this.#clients.add(client);
@@ -76,13 +102,6 @@ export class Port {
       this.#clients.delete(client);
       socket.destroy();
     }
-  }
-
-  #secured(socket: Socket): Socket {
-    const files = this.#redis.certificate();
-    if (files === undefined) return socket;
-    if (this.#secure?.cert !== files.cert) this.#secure = { cert: files.cert, context: createSecureContext(files) };
-    return new TLSSocket(socket, { isServer: true, secureContext: this.#secure.context }).on("error", () => socket.destroy());
   }
 
   async #answer(client: Client, words: readonly string[]): Promise<string | undefined> {

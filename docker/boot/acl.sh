@@ -85,6 +85,7 @@ check_default_user() {
   answer=$(
     {
       echo "auth $checker x"
+      echo 'acl list'
       needed_commands | sed 's/^/acl dryrun default /'
       echo 'echo LOGIN'
       line "auth default $(quote "${REDIS_HA_PASSWORD:-}")"
@@ -99,6 +100,7 @@ check_default_user() {
   reason=$(grep -iE 'acl|error' "$folder/.check.log" | grep -v '>>>' | sed -E "s/^[0-9]+:[A-Z] .{24} [*#] //; s/'[<>#!][^']*'/'…'/g" | tail -n 1 | cut -c 1-400)
   rm -f "$folder/.check.conf" "$rules" "$folder/.check.log" "$socket"
   check_replies
+  check_password_readers "$answer"
 }
 
 # check_replies: checks the temporary server's replies in `answer`. If they show problems, the script exits with an

@@ -130,6 +130,7 @@ boot_report() {
   [ -z "$value" ] || printf ' maxmemory=%s' "$value"
   [ -z "${own_backlog:-}" ] || printf ' backlog=%s' "$own_backlog"
   [ ! -e "$folder/repaired" ] || printf ' repaired=yes'
+  [ -z "${overridden:-}" ] || printf ' overridden=%s' "$overridden"
   outside_volume_field
   configuration_fields
 }
@@ -233,11 +234,7 @@ backlog_line() {
 our_lines() {
   echo
   echo "# redis-ha: from here on what this group needs; it is written anew at every start"
-  # The user decides whether clients need certificates. A plain server with TLS demands them by default, and its
-  # adoption must not end that.
-  setting tls-port 0
-  if [ -n "${REDIS_HA_TLS_ADOPTED:-}" ] && [ "$value" != 0 ]; then setting tls-auth-clients yes; else setting tls-auth-clients no; fi
-  port_lines "$HA_PORT" "$value"
+  port_lines "$HA_PORT"
   echo "bind $HA_BIND"
   echo "protected-mode no"
   echo "daemonize no"

@@ -32,6 +32,8 @@
 . "$HA_BIN/deferred-files.sh"
 # shellcheck source=deferred-load.sh
 . "$HA_BIN/deferred-load.sh"
+# shellcheck source=access.sh
+. "$HA_BIN/access.sh"
 # shellcheck source=acl.sh
 . "$HA_BIN/acl.sh"
 # shellcheck source=users.sh
@@ -121,7 +123,9 @@ user_settings=$(settings "$draft")
 # releases counted the backlog in a group with an archive, and had none in other groups.
 backlog_line >>"$draft"
 [ -z "${REDIS_HA_HAS_ARCHIVE:-}" ] || user_settings=$(settings "$draft")
+choose_client_certificates
 refuse_settings
+check_reach
 data_files
 lock_data_folder
 # Before this start changes the folder.

@@ -5,7 +5,26 @@
 
 HA_OWN=$HA_HOME/${HA_PART:-redis}
 
-# port_lines PORT [AUTH_CLIENTS]: prints the configuration lines for the port and the certificate. With TLS, the
+# store_client_certificates VALUE: notes tls-auth-clients for all ports of the pod. The other containers may run as other
+# users. The archiver reads the server's file too (archive/sidecar/own-redis.ts).
+store_client_certificates() {
+  (umask 022 && line "$1" >"$HA_OWN/tls-auth-clients.new") && mv -f "$HA_OWN/tls-auth-clients.new" "$HA_OWN/tls-auth-clients"
+}
+
+# client_certificates: prints the value of this pod's server, or else the one that its sentinel has learned, or nothing.
+client_certificates() { cat "$HA_HOME/redis/tls-auth-clients" 2>/dev/null || cat "$HA_HOME/sentinel/tls-auth-clients" 2>/dev/null; }
+
+# The user decides whether clients need certificates. A plain server with TLS demands them by default, and its adoption
+# must not end that.
+choose_client_certificates() {
+  [ -n "$HA_TLS" ] || return 0
+  setting tls-port 0
+  # shellcheck disable=SC2154 # from config.sh
+  if [ -n "${REDIS_HA_TLS_ADOPTED:-}" ] && [ "$value" != 0 ]; then setting tls-auth-clients yes; else setting tls-auth-clients no; fi
+  store_client_certificates "$(line "$value" | tr '[:upper:]' '[:lower:]')" || die "cannot write to $HA_OWN as user $(id -u)"
+}
+
+# port_lines PORT: prints the configuration lines for the port and the certificate. With TLS, the
 # plaintext port is disabled.
 port_lines() {
   if [ -z "$HA_TLS" ]; then
@@ -17,7 +36,7 @@ port_lines() {
   echo "tls-cert-file $HA_TLS/tls.crt"
   echo "tls-key-file $HA_TLS/tls.key"
   echo "tls-ca-cert-file $HA_OWN/ca.crt"
-  echo "tls-auth-clients ${2:-no}"
+  echo "tls-auth-clients $(client_certificates || echo yes)"
   echo "tls-replication yes"
 }
 

@@ -40,7 +40,9 @@ static struct {
 
 /* The replica-priority that this guard has replaced by 0. 0: there is nothing to restore. */
 static long saved_priority;
-static enum request { RESIGN, RESUME, WITHDRAW, RESTORE } pending;
+/* This guard has switched replica-serve-stale-data off, and must switch it on again. */
+static bool has_stopped_stale_reads;
+static enum request { RESIGN, RESUME, WITHDRAW, RESTORE, SERVE_STALE } pending;
 /* Whether min-replicas-to-write must be checked, and its value. -1: not read yet. */
 static bool must_check_minimum;
 static long minimum;
@@ -86,6 +88,7 @@ static void take_own_reply(const char *reply) {
   long priority = number_after(reply, "replica-priority\n");
   if ((pending == RESIGN || pending == WITHDRAW) && priority > 0) saved_priority = priority;
   if (pending == RESTORE && priority > 0) saved_priority = 0;
+  if (strstr(reply, "replica-serve-stale-data\nyes") != NULL) has_stopped_stale_reads = pending == RESIGN;
   if (strstr(reply, "min-replicas-to-write\n") != NULL) minimum = number_after(reply, "min-replicas-to-write\n");
 }
 
@@ -176,7 +179,10 @@ static bool request(enum request kind, const char *commands) {
   return true;
 }
 
-/* A master's INFO has no priority, so Sentinel assumes 100. Only as a replica can the server refuse to be elected. */
+/*
+ * A master's INFO has no priority, so Sentinel assumes 100. Only as a replica can the server refuse to be elected.
+ * Its clients have asked for the master, whose data may be elsewhere now, so it answers no reads either.
+ */
 static void resign(void) {
   bool had_resigned = out.has_resigned;
   out.has_resigned = true;
@@ -186,8 +192,9 @@ static void resign(void) {
   publish_standing();
   int length = write_report_command(commands);
   snprintf(commands + length, sizeof commands - length,
-           "config get replica-priority\nconfig set replica-priority 0\nreplicaof %.45s %d", host != NULL ? host : "127.0.0.1",
-           PLACEHOLDER_PORT);
+           "config get replica-priority\nconfig set replica-priority 0\n"
+           "config get replica-serve-stale-data\nconfig set replica-serve-stale-data no\nreplicaof %.45s %d",
+           host != NULL ? host : "127.0.0.1", PLACEHOLDER_PORT);
   if (!request(RESIGN, commands)) out.has_resigned = had_resigned;
   else if (!had_resigned) fputs("redis-ha: the guard makes this master a replica, because the other pods may replace it\n", stderr);
 }
@@ -230,6 +237,8 @@ static void send_commands(void) {
     char commands[TEXT];
     sprintf(commands, "config set replica-priority %ld\nconfig get replica-priority", saved_priority);
     request(RESTORE, commands);
+  } else if (!is_out() && has_stopped_stale_reads) {
+    request(SERVE_STALE, "config set replica-serve-stale-data yes\nconfig get replica-serve-stale-data");
   } else if (must_check_minimum) {
     check_minimum();
   }

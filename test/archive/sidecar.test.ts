@@ -1,10 +1,11 @@
 /** The archiver's process, with real servers and MinIO. */
 import { hash } from "node:crypto";
 import { once } from "node:events";
-import { writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Connection } from "../../archive/stream/connection.ts";
 import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
@@ -14,6 +15,7 @@ import { ENV } from "../../model/names.ts";
 import { ARCHIVER_ENV, SECRET_FILES } from "../../model/settings/archive-settings.ts";
 import { replicaPassword } from "../../model/users/replica-password.ts";
 import { RULES, USER } from "../../model/users/separate-users.ts";
+import { selfSigned } from "../boot/certificates.ts";
 import { namespaceTls } from "../unit/handlers/tls-process.ts";
 import { eventually, OWNER, type Pod, Pods, storeEnv } from "./lib/pods.ts";
 import { ALL_VERSIONS } from "./lib/redis.ts";
@@ -199,6 +201,28 @@ describe.concurrent("the archiver", () => {
     await pod.server.call("CONFIG", "SET", "tls-replication", "yes", "tls-ca-cert-file", `${folder}/ca.crt`);
     await pod.restore("archive");
     expect(await pod.server.digest()).toBe(await master.digest());
+  });
+
+  test("demands a client certificate if its Redis does", async ({ expect }) => {
+    await using pods = new Pods("valkey 9.1");
+    const home = await pods.folder();
+    const [own, foreign] = [await selfSigned("cache.test"), await selfSigned("cache.test")];
+    await mkdir(join(home, "redis"));
+    const files = { "redis/ca.crt": own.cert, "tls.crt": own.cert, "tls.key": own.key, "redis/tls-auth-clients": "yes\n" };
+    for (const [name, text] of Object.entries(files)) await writeFile(join(home, name), text);
+    const material = { certificate: own.cert, key: own.key, authority: own.cert };
+    const connector = handlersTls.client({ material, names: ["cache.test"] });
+    const env = { [ENV.tlsFolder]: home, [ARCHIVER_ENV.workFolder]: join(home, "archiver") };
+    const pod = await pods.pod({ env, link: { tls: () => connector } });
+    const isAnswered = (certificate: object): Promise<boolean> =>
+      new Promise((resolve) => {
+        const socket = connectTls({ host: pod.server.host, port: ARCHIVER_PORT, ...certificate, rejectUnauthorized: false });
+        socket.on("data", () => [resolve(true), socket.destroy()]).on("error", () => undefined);
+        socket.on("close", () => resolve(false)).write("*1\r\n$4\r\nPING\r\n");
+      });
+    expect([await isAnswered({}), await isAnswered(foreign), await isAnswered(own)]).toEqual([false, false, true]);
+    await writeFile(join(home, "redis/tls-auth-clients"), "no\n");
+    expect(await isAnswered({})).toBe(true);
   });
 
   test("works after SIGTERM until its Redis has ended, and a standby gets the last write", async ({ expect }) => {

@@ -194,7 +194,7 @@ describe("what is refused or passed through", () => {
     const open = await Sandbox.make(sandbox.binary, "dash", "");
     try {
       const pod = await open.pod();
-      pod.startRedis(["--protected-mode", "yes"]);
+      pod.startRedis([]);
       await expectWaiting(pod, "open");
       expect(await pod.config("requirepass", "protected-mode")).toEqual({ requirepass: "", "protected-mode": "no" });
       const locked = await open.pod();

@@ -49,6 +49,7 @@ test.concurrent("a replaced master is not elected while it lacks the writes of i
   await until("an election without a candidate", async () => (await failedElections()) > before, SLOW_MS);
   expect(await master.role()).toMatch(/^slave /);
   expect(await priorityOf(master)).toBe("0");
+  expect((await master.call("get", "key"))[0], "its data is outdated").toContain("MASTERDOWN");
 
   for (const pod of replicas) pod.redis.signal("SIGCONT");
   const followsMaster = async (): Promise<boolean> => {
@@ -58,6 +59,9 @@ test.concurrent("a replaced master is not elected while it lacks the writes of i
   };
   await until("the priority of the former master", followsMaster, SLOW_MS);
   expect(await call(master, "get", "key")).toEqual(["new"]);
+  // An ordinary replica answers reads during a failover.
+  for (const pod of pods)
+    await until("stale reads", async () => Object.values(await pod.config("replica-serve-stale-data"))[0] === "yes", SLOW_MS);
 });
 
 for (const kind of [{ version: "redis 8.0" }, { version: "valkey 9.1", shell: "ash" }] satisfies Kind[]) {

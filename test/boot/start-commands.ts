@@ -57,7 +57,7 @@ $SERVER --hz 61 $REDIS_ARGS`,
 
 const CONF = `# a comment
 port 6379
-bind 127.0.0.1 -::1
+bind 0.0.0.0 -::1
 protected-mode yes
 daemonize yes
 supervised auto
@@ -108,7 +108,7 @@ export const START_COMMANDS: readonly StartCommand[] = [
       daemonize: "no",
       supervised: "no",
     },
-    says: /'bind 127\.0\.0\.1' is replaced/,
+    says: /'bind 0\.0\.0\.0' is replaced/,
   },
   {
     title: "server and configuration file",

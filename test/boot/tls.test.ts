@@ -169,14 +169,50 @@ test.for([
   ["an adopted server with TLS of its own", { [ENV.tlsAdopted]: "yes" }, ["--tls-port", "6379"], "yes"],
   ["an adopted server that had no TLS", { [ENV.tlsAdopted]: "yes" }, [], "no"],
   ["a server that was never plain", {}, ["--tls-port", "6379"], "no"],
-] as const)("%s: the default of tls-auth-clients", async ([, env, args, expected], { onTestFinished }) => {
+] as const)(
+  "%s: the default of tls-auth-clients, in the server and its sentinel",
+  async ([, env, args, expected], { onTestFinished }) => {
+    const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
+    onTestFinished(() => sandbox.close());
+    const pod = await sandbox.pod("0");
+    await renew(sandbox, join(pod.home, "certificates"));
+    pod.startSentinel({ REDIS_HA_SLOT_WAIT_S: "30" });
+    pod.startRedis(args, { env });
+    const written = await until("the configuration", () =>
+      readFile(join(pod.home, "redis/redis.conf"), "utf8").catch(() => false as const),
+    );
+    expect(written).toContain(`\ntls-auth-clients ${expected}\n`);
+    await until("the sentinel", async () => (await pod.sentinel.log()).includes("Sentinel ID"));
+    expect(await pod.callSentinel("ping")).toEqual(expected === "yes" ? [] : ["PONG"]);
+  },
+);
+
+test.concurrent("a sentinel demands a certificate while its server is late, and restarts when that server demands none", async (context) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
+  context.onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod("0");
+  await renew(sandbox, join(pod.home, "certificates"));
+  pod.startSentinel(TURN);
+  await until("the sentinel", async () => (await pod.sentinel.log()).includes("Sentinel ID"));
+  expect(await pod.callSentinel("ping")).toEqual([]);
+  pod.startRedis([]);
+  await until("the sentinel to end", async () => pod.sentinel.code !== undefined, 45_000);
+  pod.startSentinel(TURN);
+  await until("an answer", async () => (await pod.callSentinel("ping"))[0] === "PONG");
+});
+
+test.concurrent("a pod with only a sentinel demands a certificate if the master does", async ({ onTestFinished }) => {
   const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
   onTestFinished(() => sandbox.close());
-  const pod = await sandbox.pod();
-  await renew(sandbox, join(pod.home, "certificates"));
-  pod.startRedis(args, { env });
-  const written = await until("the configuration", () =>
-    readFile(join(pod.home, "redis/redis.conf"), "utf8").catch(() => false as const),
-  );
-  expect(written).toContain(`\ntls-auth-clients ${expected}\n`);
+  const [pod, master] = [await sandbox.pod("0"), await sandbox.pod()];
+  await renew(sandbox, join(pod.home, "certificates"), undefined, true);
+  const env = { ...TURN, [ENV.role]: "sentinel" };
+  master.startRedis(["--tls-auth-clients", "yes"]);
+  pod.startSentinel(env);
+  const monitor = ["sentinel", "monitor", GROUP, master.ip, "6379", "2"];
+  await until("the sentinel", async () => (await pod.callSentinel(...monitor))[0] === "OK");
+  await until("the sentinel to end", async () => pod.sentinel.code !== undefined, 45_000);
+  pod.startSentinel(env);
+  await until("the sentinel again", () => isTrusted(pod, SENTINEL_PORT));
+  expect(await pod.callSentinel("ping")).toEqual([]);
 });
