@@ -37,6 +37,7 @@ is_protected_mode() {
 }
 
 # check_reach: for a server that would keep other pods out, sets `overridden` to the setting that does so.
+# shellcheck disable=SC2034 # for boot_report
 check_reach() {
   setting port
   if [ "$value" = 0 ] && [ -z "$HA_TLS" ]; then
