@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough, type Readable, type Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { createGunzip, createGzip } from "node:zlib";
-import { formatOf, RdbCheck } from "../../archive/play/rdb.ts";
+import { constants, createGunzip, createGzip, gunzipSync } from "node:zlib";
+import { FORMAT_BYTES, formatOf, RdbCheck } from "../../archive/play/rdb.ts";
 import { drain } from "../../archive/read/objects.ts";
 import { Problem } from "../exit.ts";
 import { warn } from "./output.ts";
@@ -41,6 +41,7 @@ const OTHER_FILES: readonly (readonly [RegExp, string])[] = [
   [/^(1f8b|28b52ffd|504b0304|fd377a58|425a68)/, "is compressed; unpack it first"],
   [/^(2a3\d|2354533a|66696c6520)/, APPEND_ONLY],
 ];
+const otherFile = (head: Buffer): string | undefined => OTHER_FILES.find(([start]) => start.test(head.toString("hex")))?.[1];
 
 /** Checks a file that passes in pieces. Its size and checksum are those without the mark. */
 export class RdbReader {
@@ -72,7 +73,7 @@ export class RdbReader {
     this.#take(this.rest);
     const format = formatOf(this.#head);
     const damage = this.#check.problem && (this.isOfAppendOnly ? APPEND_ONLY : this.#check.problem);
-    const problem = OTHER_FILES.find(([start]) => start.test(this.#head.toString("hex")))?.[1] ?? damage;
+    const problem = otherFile(this.#head) ?? damage;
     if (problem !== undefined || format === undefined) throw new Problem(`${name} ${problem}`);
     return { bytes: this.#bytes, sha256: this.#hash.digest("hex"), format };
   }
@@ -89,7 +90,9 @@ export class RdbReader {
 export const cannot =
   (verb: string, path: string) =>
   (error: Error): never => {
-    throw new Problem(`cannot ${verb} ${path}: ${error.message.replace(/^\w+: |, \w+( '.*)?$/g, "")}`);
+    throw error instanceof Problem
+      ? error
+      : new Problem(`cannot ${verb} ${path}: ${error.message.replace(/^\w+: |, \w+( '.*)?$/g, "")}`);
   };
 
 /** A checked RDB file. */
@@ -112,8 +115,9 @@ export async function openRdb(path: string): Promise<OpenRdb> {
   }
   if (found === undefined && process.stdin.isTTY)
     throw new Problem("standard input is a terminal; pipe the file into the command");
-  const handle = await (found?.isFile() ? open(path) : spooled(found ? createReadStream(path) : process.stdin)).catch(failed);
+  const handle = await (found?.isFile() ? open(path) : unnamedFile()).catch(failed);
   try {
+    if (!found?.isFile()) await spool(found ? createReadStream(path) : process.stdin, handle, name).catch(failed);
     const reader = new RdbReader();
     await drain(contentOf(handle, reader)).catch(failed);
     const file = reader.end(name);
@@ -128,12 +132,25 @@ export async function openRdb(path: string): Promise<OpenRdb> {
 }
 
 /** A pipe can be read only once. Its copy has no name, so nothing stays if the command is killed. */
-async function spooled(pipe: Readable): Promise<FileHandle> {
+async function unnamedFile(): Promise<FileHandle> {
   const path = draftOf(join(tmpdir(), "redis-ha"));
   const handle = await open(path, "wx+", 0o600);
   await rm(path);
-  for await (const piece of pipe) await handle.appendFile(piece);
   return handle;
+}
+
+/** Refuses a wrong pipe by its first bytes, before it fills the disk. */
+async function spool(pipe: Readable, handle: FileHandle, name: string): Promise<void> {
+  let head = Buffer.alloc(0);
+  for await (const piece of pipe) {
+    if (head.length < HEAD_BYTES) {
+      head = Buffer.concat([head, piece.subarray(0, HEAD_BYTES)]);
+      const plain = head.toString("hex", 0, 2) === "1f8b" ? gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head;
+      if (plain.length >= FORMAT_BYTES && !formatOf(plain))
+        throw new Problem(`${name} ${otherFile(plain) ?? "is not an RDB file"}`);
+    }
+    await handle.appendFile(piece);
+  }
 }
 
 async function* contentOf(handle: FileHandle, reader: RdbReader): AsyncGenerator<Buffer, void> {
