@@ -75,6 +75,7 @@ export default defineConfig({
       },
       { test: { ...UNIT, name: "unit-isolated", include: OWN_PROCESS } },
       { test: { ...UNIT, name: "linux", include: NEED_LINUX } },
+      { test: { ...UNIT, name: "kubectl", include: ["test/kubectl/*.test.ts"] } },
       { test: { name: "npm", include: ["test/fresh/npm.test.ts"], testTimeout: 600_000, hookTimeout: 120_000 } },
       {
         test: {

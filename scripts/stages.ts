@@ -192,6 +192,12 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     needs: FOR_CLUSTER,
     from: { core: buildParts([ONE_IMAGE], "--packed"), ci: buildParts([ONE_IMAGE]), all: buildParts(IMAGES) },
   },
+  kubectl: {
+    what: "manifests, as the real kubectl reads them",
+    limitMinutes: 20,
+    needs: ["debian", "kubernetes"],
+    from: { ci: vitest("kubectl", "default"), all: inFull("kubectl") },
+  },
   install: {
     what: "the upgrade from earlier releases, and the npm package",
     limitMinutes: 30,

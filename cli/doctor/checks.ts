@@ -77,22 +77,10 @@ export const certificates: Check = ({ webhook, now, system }) => {
   for (const { name, clientConfig, failurePolicy } of webhook.webhooks ?? []) {
     const bundle = Buffer.from(clientConfig.caBundle ?? "", "base64").toString();
     const until = Math.max(0, ...authoritiesOf(bundle, now).map(({ to }) => to));
-    if (bundle === "")
-      found.push(
-        broken(
-          "webhook",
-          `${name} has no caBundle, so the API server cannot call this webhook. With failurePolicy Fail, it refuses annotated pods`,
-          logs,
-        ),
-      );
+    const effect = "so the API server cannot call this webhook. With failurePolicy Fail, it refuses annotated pods";
+    if (bundle === "") found.push(broken("webhook", `${name} has no caBundle, ${effect}`, logs));
     else if (until === 0)
-      found.push(
-        broken(
-          "webhook",
-          `the CA of ${name} has expired, so the API server cannot call this webhook. With failurePolicy Fail, it refuses annotated pods`,
-          ADVICE.restartWebhook(system),
-        ),
-      );
+      found.push(broken("webhook", `the CA of ${name} has expired, ${effect}`, ADVICE.restartWebhook(system)));
     else if (until - now < 7 * DAY_MS)
       found.push(
         warning(

@@ -9,10 +9,11 @@ import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import { readOnce } from "../../model/derived.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL } from "../../model/names.ts";
-import { asObject } from "../../webhook/json.ts";
+import { asObject, type JsonObject } from "../../webhook/json.ts";
 import type { Remark, Server } from "../../webhook/pod/server-checks.ts";
 import type { PrintedPod } from "../status/printed.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
+import { statusOf } from "./passing.ts";
 import { advisedWorkload } from "./workloads.ts";
 
 export interface GroupPods {
@@ -65,19 +66,25 @@ export const ofNewestPods = (facts: Facts, check: (newest: NewestPod) => Finding
     return check({ group, ...newest, server, workload: advisedWorkload(facts, newest.pod) });
   });
 
-/** Runs one of the checks that the webhook and `explain` have too. `joint` follows the group's name in a message. */
+/** The findings for a list of remarks on a group. `false` stands for one that does not apply. */
+export const remarksOn = (subject: string, check: string, remarks: readonly (Remark | false)[]): Finding[] =>
+  remarks.flatMap((one) => (one ? finding(one.level ?? "warning", check, `${subject} ${one.problem}`, one.advice) : []));
+
+/** Judges the newest pod of each group, as the webhook and `explain` judge a pod template. */
 export const ofServers =
-  (check: (server: Server) => Remark[], name: string, joint = " "): Check =>
+  (name: string, check: (newest: NewestPod & Server, facts: Facts) => (Remark | false)[], afterName = ""): Check =>
   (facts) =>
-    ofNewestPods(facts, ({ group, pod, fact, server, workload }) =>
-      check({ pod: asObject(pod) ?? {}, container: asObject(server) ?? {}, settings: fact.settings, workload }).map(
-        ({ problem, advice, isHint }) => finding(isHint ? "hint" : "warning", name, group.name + joint + problem, advice),
-      ),
-    );
+    ofNewestPods(facts, (newest) => {
+      const server = {
+        pod: newest.pod as Pod & JsonObject,
+        container: asObject(newest.server) ?? {},
+        settings: newest.fact.settings,
+      };
+      return remarksOn(newest.group.name + afterName, name, check({ ...newest, ...server }, facts));
+    });
 
 /** The namespaces that have a group, each once. */
 export const namespacesWithGroups = (facts: Facts): string[] => [...new Set(groupsOf(facts).map(({ namespace }) => namespace))];
 
 /** What the handlers say about the group's pods. */
-export const printedPodsOf = ({ groups }: Facts, { namespace, cluster }: GroupPods): readonly PrintedPod[] =>
-  groups.find((group) => group.namespace === namespace && group.cluster === cluster)?.pods ?? [];
+export const printedPodsOf = (facts: Facts, group: GroupPods): readonly PrintedPod[] => statusOf(facts, group)?.pods ?? [];

@@ -11,7 +11,7 @@ import { minReplicasFor } from "../../model/settings/settings.ts";
 import { awaitsGrant } from "../../model/volumes/pool.ts";
 import { SERVER_CHECKS } from "../../webhook/pod/server-checks.ts";
 import { type Check, type Facts, type Finding, finding } from "./findings.ts";
-import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, ofServers, printedPodsOf } from "./group-pods.ts";
+import { type GroupPods, groupsOf, type NewestPod, ofNewestPods, ofServers, printedPodsOf, remarksOn } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";
 import { awaitedBy, statusOf, whileWaiting } from "./passing.ts";
 import { exposingServices } from "./service-check.ts";
@@ -42,7 +42,7 @@ export const volumes: Check = (facts) => [
   ...ofNewestPods(facts, (newest) => unusedVolume(facts, newest)),
 ];
 
-export const startCode = ofServers(SERVER_CHECKS.startCode, "data", ": ");
+export const startCode = ofServers("data", SERVER_CHECKS.startCode, ":");
 
 export const ownPasswords: Check = (facts) => {
   const groups = groupsOf(facts);
@@ -53,7 +53,7 @@ export const ownPasswords: Check = (facts) => {
 export const writeSettings: Check = (facts) =>
   ofNewestPods(facts, (newest) => whileWaiting(awaitedSize(facts, newest.group), minReplicas(newest)));
 
-export const imageTags = ofServers(SERVER_CHECKS.image, "data");
+export const imageTags = ofServers("data", SERVER_CHECKS.image);
 
 export const budgets: Check = (facts) => groupsOf(facts).flatMap((group) => disruption(group, facts));
 
@@ -91,58 +91,38 @@ function shape(facts: Facts, { name, redis, sentinels }: GroupPods, isLeftToHand
   const grow =
     some?.metadata?.annotations?.[ANNOTATION.replicas] === undefined ? ADVICE.growToThree(workload) : ADVICE.scale(workload, 3);
   const nodes = new Set(redis.map(({ fact }) => fact.node));
-  const found: Finding[] = [];
-  if (redis.length === 1)
-    found.push(finding("warning", "data", `${name} has only one Redis pod, so no replica can take over`, grow));
-  if (redis.length > 1 && nodes.size === 1 && !isLeftToHandlers)
-    found.push(
-      finding(
-        "warning",
-        "data",
-        `all ${redis.length} pods of ${name} are on node ${[...nodes][0] ?? "?"}. If the node fails, all of them fail`,
-        ADVICE.requireSpread(workload),
-      ),
-    );
-  if (count > 0 && count < 3)
-    found.push(
-      finding(
-        "warning",
-        "quorum",
-        `${name} has ${count} sentinels. If one fails, no master can be elected`,
-        count === 1 && sentinels[0] === some ? grow : ADVICE.setReplicas(ofSentinels, 3),
-      ),
-    );
-  else if (count % 2 === 0 && count > 0)
-    found.push(
-      finding(
-        "hint",
-        "quorum",
-        `${name} has ${count} sentinels. ${count - 1} sentinels tolerate as many failures`,
-        ADVICE.setReplicas(ofSentinels, count - 1),
-      ),
-    );
-  if (redis.length > 1 && sentinels.some((pod) => redis.every((one) => one.pod !== pod)))
-    found.push(
-      finding(
-        "hint",
-        "data",
-        `${name} has sentinels in separate pods. If a network failure separates the master and enough replicas from them, the writes that this master takes meanwhile are lost`,
-        ADVICE.useSidecarSentinels(),
-      ),
-    );
-  return found;
+  const together = `all ${redis.length} pods of ${name} are on node ${[...nodes][0] ?? "?"}. If the node fails, all of them fail`;
+  const isOnOneNode = redis.length > 1 && nodes.size === 1 && !isLeftToHandlers;
+  const hasSentinelsApart = redis.length > 1 && sentinels.some((pod) => redis.every((one) => one.pod !== pod));
+  const [isTooFew, isEven] = [count === 1 || count === 2, count > 2 && count % 2 === 0];
+  return [
+    ...(isOnOneNode ? [finding("warning", "data", together, ADVICE.requireSpread(workload))] : []),
+    ...remarksOn(name, "data", [
+      redis.length === 1 && { problem: "has only one Redis pod, so no replica can take over", advice: grow },
+      hasSentinelsApart && {
+        level: "hint",
+        problem: `has sentinels in separate pods. If a network failure separates the master and enough replicas from them, the writes that this master takes meanwhile are lost`,
+        advice: ADVICE.useSidecarSentinels(),
+      },
+    ]),
+    ...remarksOn(name, "quorum", [
+      isTooFew && {
+        problem: `has ${count} sentinels. If one fails, no master can be elected`,
+        advice: count === 1 && sentinels[0] === some ? grow : ADVICE.setReplicas(ofSentinels, 3),
+      },
+      isEven && {
+        level: "hint",
+        problem: `has ${count} sentinels. ${count - 1} sentinels tolerate as many failures`,
+        advice: ADVICE.setReplicas(ofSentinels, count - 1),
+      },
+    ]),
+  ];
 }
 
 function noVolumes({ name, redis }: GroupPods): Finding[] {
   if (redis.length === 0 || redis.some(({ fact }) => fact.volume !== undefined || fact.settings.archive !== undefined)) return [];
-  return [
-    finding(
-      "hint",
-      "data",
-      `${name} has no volumes: when all pods end at once, all data is gone`,
-      ADVICE.useVolumesUnlessCache(),
-    ),
-  ];
+  const problem = "has no volumes: when all pods end at once, all data is gone";
+  return remarksOn(name, "data", [{ level: "hint", problem, advice: ADVICE.useVolumesUnlessCache() }]);
 }
 
 /** Only the running servers know whether and where they save. */
@@ -199,41 +179,21 @@ function noPassword(facts: Facts, { group, fact }: NewestPod): Finding[] {
     const advice = optional.length === workloads.length ? ADVICE.demandPassword(optional) : ADVICE.readAboutPasswordChange();
     return [finding("warning", "data", `${name} is still open to everybody, because its password is optional`, advice)];
   }
-  return [
-    finding(
-      "warning",
-      "data",
-      `${name} has no password. Every client in the network can write, and another Redis that gets the address of one of its deleted pods can lose its data`,
-      ADVICE.addOptionalPassword(workloads),
-    ),
-  ];
+  const problem = `has no password. Every client in the network can write, and another Redis that gets the address of one of its deleted pods can lose its data`;
+  return remarksOn(name, "data", [{ problem, advice: ADVICE.addOptionalPassword(workloads) }]);
 }
 
-function minReplicas(newest: NewestPod): Finding[] {
-  const { name, redis } = newest.group;
-  const { minReplicasToWrite } = newest.fact.settings;
-  const found: Finding[] = [];
+function minReplicas({ group: { name, redis }, fact, workload }: NewestPod): Finding[] {
+  const given = fact.settings.minReplicasToWrite;
+  if (given === undefined) return [];
   const needed = minReplicasFor(redis.length, {});
-  if (minReplicasToWrite !== undefined && minReplicasFor(redis.length, newest.fact.settings) < needed)
-    found.push(
-      finding(
-        "warning",
-        "data",
-        `${name} has min-replicas-to-write ${minReplicasToWrite}, too few for ${redis.length} pods: a master that is cut off with ` +
-          `${minReplicasToWrite === 0 ? "no replica" : `${minReplicasToWrite} of its replicas`} takes writes that will be lost`,
-        ADVICE.setMinReplicas(newest.workload, needed),
-      ),
-    );
-  if (minReplicasToWrite !== undefined && minReplicasToWrite >= redis.length && redis.length > 0)
-    found.push(
-      finding(
-        "broken",
-        "data",
-        `${name} requires ${minReplicasToWrite} replicas for a write, and has ${redis.length - 1}: the master refuses all writes`,
-        ADVICE.setMinReplicas(newest.workload, needed),
-      ),
-    );
-  return found;
+  const advice = ADVICE.setMinReplicas(workload, needed);
+  const tooFew = `has min-replicas-to-write ${given}, too few for ${redis.length} pods: a master that is cut off with ${given === 0 ? "no replica" : `${given} of its replicas`} takes writes that will be lost`;
+  const tooMany = `requires ${given} replicas for a write, and has ${redis.length - 1}: the master refuses all writes`;
+  return remarksOn(name, "data", [
+    minReplicasFor(redis.length, fact.settings) < needed && { problem: tooFew, advice },
+    given >= redis.length && { level: "broken", problem: tooMany, advice },
+  ]);
 }
 
 function disruption({ name, namespace, cluster, redis }: GroupPods, facts: Facts): Finding[] {
@@ -271,12 +231,9 @@ function disruption({ name, namespace, cluster, redis }: GroupPods, facts: Facts
   if (redis.length < 2 || redis.some(({ pod }) => over(pod).length > 0)) return [];
   // The handlers make the budget a moment after the second pod.
   const isDue = some?.metadata?.annotations?.[ANNOTATION.disruptionBudget] === undefined;
-  return whileWaiting(isDue ? awaitedBy(statusOf(facts, { namespace, cluster })) : undefined, [
-    finding(
-      "hint",
-      "disruption",
-      `${name} has no PodDisruptionBudget: two drains at once may take two of its pods`,
-      ADVICE.addBudget(advisedWorkload(facts, some)),
-    ),
+  const problem = "has no PodDisruptionBudget: two drains at once may take two of its pods";
+  const found = remarksOn(name, "disruption", [
+    { level: "hint", problem, advice: ADVICE.addBudget(advisedWorkload(facts, some)) },
   ]);
+  return whileWaiting(isDue ? awaitedBy(statusOf(facts, { namespace, cluster })) : undefined, found);
 }

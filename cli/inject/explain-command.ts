@@ -16,16 +16,13 @@ import { EXIT, Problem, runCommand } from "../exit.ts";
 import { kindNamedIn, resolveGroup } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
-import { itemsOf, lacksPods, readSource, type Source } from "./documents.ts";
-import { type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
+import { lacksPods, readSource, type Source } from "./documents.ts";
+import { type ExplainStyle, type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
+import { indexObjects } from "./in-files.ts";
 import { offlineContext } from "./inject-command.ts";
 import { outlookOf } from "./outlook.ts";
 
-interface Flags extends TargetFlags, InjectFlags {
-  verbose?: boolean;
-  diff?: boolean;
-  settings?: boolean;
-}
+type Flags = TargetFlags & InjectFlags & ExplainStyle;
 
 export function explainCommand(): Command {
   const command = withTarget(
@@ -39,30 +36,28 @@ export function explainCommand(): Command {
     .option("--diff", "also the difference, line by line")
     .option("--settings", "also every setting with its value or default");
   for (const option of injectOptions()) command.addOption(option);
-  return command.action((what: string[], flags: Flags) =>
-    runCommand(async () => {
-      if (what.some((one) => one.trim() === "")) throw new Problem("an argument is empty: name a file or a pod");
-      const sources = what.flatMap(filesOf).map((one) => (isFile(one) ? readSource(one) : one));
-      const files = sources.filter((source) => typeof source !== "string");
-      const inFiles = files.flatMap(itemsOf).map(({ object }) => object);
-      const explanations: Explanation[] = [];
-      for (const source of sources)
-        explanations.push(
-          ...(typeof source === "string" ? [await fromCluster(source, flags)] : await fromFile(source, inFiles, flags)),
-        );
-      const whyLacking = (some: readonly Source[]): string[] => some.flatMap((file) => lacksPods(file) ?? []);
-      if (explanations.length === 0) throw new Problem(`there is nothing to explain: ${whyLacking(files).join("; ")}`);
-      for (const why of whyLacking(files.filter((file) => !hasContext(file)))) process.stderr.write(`! ${harmless(why)}\n`);
-      const style = { diff: flags.diff === true, settings: flags.settings === true, verbose: flags.verbose === true };
-      print(explanations.flatMap((one, index) => [...(index === 0 ? [] : [""]), ...renderExplanation(one, style, colorsFor())]));
-      return explanations.some(({ errors, refusal }) => errors.length > 0 || refusal !== undefined) ? EXIT.refused : EXIT.ok;
-    }),
-  );
+  return command.action((what: string[], flags: Flags) => runCommand(() => explain(what, flags)));
+}
+
+async function explain(what: readonly string[], flags: Flags): Promise<number> {
+  if (what.some((one) => one.trim() === "")) throw new Problem("an argument is empty: name a file or a pod");
+  const sources: (Source | string)[] = [];
+  for (const one of what.flatMap(filesOf)) sources.push(isFile(one) ? await readSource(one) : one);
+  const files = sources.filter((source) => typeof source !== "string");
+  let [count, isRefused] = [0, false];
+  for await (const one of explanationsOf(sources, files, flags)) {
+    print([...(count++ === 0 ? [] : [""]), ...renderExplanation(one, flags, colorsFor())]);
+    isRefused ||= one.errors.length > 0 || one.refusal !== undefined;
+  }
+  const whyLacking = (some: readonly Source[]): string[] => some.flatMap((file) => lacksPods(file) ?? []);
+  if (count === 0) throw new Problem(`there is nothing to explain: ${whyLacking(files).join("; ")}`);
+  for (const why of whyLacking(files.filter((file) => !hasContext(file)))) process.stderr.write(`! ${harmless(why)}\n`);
+  return isRefused ? EXIT.refused : EXIT.ok;
 }
 
 /** Whether the file has objects that matter for the workloads of other files. */
 const hasContext = (file: Source): boolean =>
-  itemsOf(file).some(({ object }) => ["Service", "Secret", "ConfigMap"].includes(String(object.kind)));
+  file.items.some(({ object }) => ["Service", "Secret", "ConfigMap"].includes(String(object.kind)));
 
 const MANIFEST = /\.(ya?ml|json)$/i;
 
@@ -79,17 +74,23 @@ const isFile = (what: string): boolean => what === "-" || existsSync(what) || MA
 /** NAME, NAMESPACE/GROUP or KIND/NAME. Other texts with a slash are paths. */
 const NAME_IN_CLUSTER = /^([^/]*|\w[\w.-]*\/[a-z0-9][a-z0-9.-]*)$/;
 
-/** @param inFiles the objects of all files */
-async function fromFile(source: Source, inFiles: readonly JsonObject[], flags: Flags): Promise<Explanation[]> {
+/** One at a time, because all explanations of a large file would not fit into the memory. */
+async function* explanationsOf(
+  sources: readonly (Source | string)[],
+  files: readonly Source[],
+  flags: Flags,
+): AsyncGenerator<Explanation> {
   const context = offlineContext(flags.namespace ?? "default", flags);
-  const explanations = itemsOf(source).flatMap(({ object, what, shape }) =>
-    shape === undefined ? [] : [explainObject(object, what, shape, context)],
-  );
-  return await Promise.all(explanations.map(async (one) => ({ ...one, outlook: await outlookOf(one, inFiles) })));
-}
-
-async function fromCluster(text: string, flags: Flags): Promise<Explanation> {
-  return await onCluster(flags, async (target) => explainPod(await progress(`reading ${text}`, findPod(target, text))));
+  const inFiles = indexObjects(files.flatMap(({ items }) => items.map(({ object }) => object)));
+  for (const source of sources) {
+    if (typeof source === "string")
+      yield await onCluster(flags, async (target) => explainPod(await progress(`reading ${source}`, findPod(target, source))));
+    else
+      for (const item of source.items.filter(({ shape, mistakes }) => shape !== undefined || mistakes.length > 0)) {
+        const explanation = explainObject(item, context);
+        yield { ...explanation, outlook: await outlookOf(explanation, inFiles) };
+      }
+  }
 }
 
 /** The pod of this name, or else the newest pod of the group, which shows the present settings. */

@@ -1,23 +1,21 @@
 /** Describes the changes that redis-ha makes to a pod, and their reasons, as lines of text. Pure. */
 
+import { structuredPatch } from "diff";
 import fastJsonPatch from "fast-json-patch";
 import { stringify } from "yaml";
 import { ANNOTATION, LABEL, MARK, MAX_NAME_LENGTH } from "../../model/names.ts";
 import { TABLE } from "../../model/settings/annotation-table.ts";
 import { mistypedPrefixes } from "../../model/settings/unknown-keys.ts";
 import { refusalMessage } from "../../webhook/admit.ts";
-import { asObject, asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
+import { asObject, asString, at, type JsonObject, parseAnnotation, stringMap } from "../../webhook/json.ts";
 import { NO_MEMBER } from "../../webhook/pod/job-pod.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
-import { withAssumedPool } from "../../webhook/pod/pool.ts";
-import { injectWorkload } from "../../webhook/workload/workload.ts";
 import type { Colors } from "../terminal.ts";
 import { assumeAdoption } from "./as-adopted.ts";
-import { diffLines } from "./diff.ts";
-import type { Shape } from "./documents.ts";
+import type { Item } from "./documents.ts";
 import type { Foreseen } from "./foreseen.ts";
-import { numberMistakes } from "./number-mistakes.ts";
+import { judge, patched } from "./judge.ts";
 import { byPart, described, WHY } from "./patch-parts.ts";
 import { uninject } from "./uninject.ts";
 
@@ -43,54 +41,38 @@ export interface Explanation {
 }
 
 /** Explains what the webhook will change in the pods of an object from a file. */
-export function explainObject(object: JsonObject, what: string, shape: Shape, defaults: InjectContext): Explanation {
-  const context = { ...defaults, namespace: asString(at(object, "metadata", "namespace")) ?? defaults.namespace };
-  const adoption = assumeAdoption(object, context.namespace);
-  const explanation = explainAdmission(adoption?.annotated ?? object, what, shape, context, adoption?.running);
-  // The webhook does not get an object whose only annotation has a mistyped prefix.
-  const typos = [[], shape.podPath].flatMap((path) =>
-    mistypedPrefixes(stringMap(at(object, ...path, "metadata", "annotations"))),
-  );
-  const warnings = [...new Set([...typos, ...explanation.warnings])];
-  if (adoption === undefined || explanation.errors.length > 0) return { ...explanation, warnings };
-  const heading = `${what} has no annotation of redis-ha. Assuming that it already runs in a cluster, this is what would happen after: ${adoption.advice.text}`;
-  return { ...explanation, heading, warnings, isAssumed: true };
-}
+export function explainObject({ object: given, what, shape, mistakes }: Item, defaults: InjectContext): Explanation {
+  const context = { ...defaults, namespace: asString(at(given, "metadata", "namespace")) ?? defaults.namespace };
+  const name = asString(at(given, "metadata", "name") ?? at(given, "metadata", "generateName"));
+  const errors = mistakes.length > 0 ? mistakes : nameMistakes(name, given);
+  const refused = { heading: `${what}: it would be refused`, settings: undefined, operations: [], errors, before: {}, after: {} };
+  if (shape === undefined || errors.length > 0) return { ...refused, warnings: [] };
 
-function explainAdmission(
-  object: JsonObject,
-  what: string,
-  shape: Shape,
-  context: InjectContext,
-  oldObject?: JsonObject,
-): Explanation {
-  const own = shape.kind === "Workload" ? injectWorkload(object, { ...withAssumedPool(object, context), oldObject }) : undefined;
-  const admitted = patched(object, own?.operations ?? []);
+  const adoption = assumeAdoption(given, context.namespace);
+  const object = adoption?.annotated ?? given;
+  const own = judge(object, shape, context, adoption?.running);
+  // The webhook does not get an object whose only annotation has a mistyped prefix.
+  const typos = [[], shape.podPath].flatMap((path) => mistypedPrefixes(stringMap(at(given, ...path, "metadata", "annotations"))));
+  const admitted = patched(object, own.operations);
   const template = asObject(at(admitted, ...shape.podPath)) ?? {};
-  const pod = injectPod(template, context);
+  const pod = own.errors.length > 0 ? own : injectPod(template, context);
   const skipped = pod.skipped !== undefined;
   const whySkipped = pod.skipped === "runs-to-its-end" ? NO_MEMBER : "not changed (it has no annotation of redis-ha)";
-  const name = asString(at(object, "metadata", "name") ?? at(object, "metadata", "generateName"));
-  const errors = [...nameMistakes(name, object), ...numberMistakes(object, shape)];
-  const { warnings, errors: refused } = own ?? pod;
-  const unchanged = {
-    heading: `${what}: it would be refused`,
+  return {
+    heading: `${what}: ${skipped ? whySkipped : "what the webhook would add to each of its pods"}`,
     settings: skipped ? undefined : settingsLines(template, context.namespace),
-    operations: [],
+    operations: pod.operations,
+    warnings: [...new Set([...typos, ...own.warnings])],
     errors,
     before: template,
-    after: template,
-  };
-  if (errors.length > 0) return { ...unchanged, warnings: [] };
-  if (refused.length > 0)
-    return { ...unchanged, warnings, refusal: refusalMessage(`${object.kind} ${context.namespace}/${name}`, refused) };
-  return {
-    ...unchanged,
-    heading: skipped ? `${what}: ${whySkipped}` : `${what}: what the webhook would add to each of its pods`,
-    operations: pod.operations,
-    ...(!skipped && { admitted, namespace: context.namespace }),
-    warnings,
     after: patched(template, pod.operations),
+    ...(own.errors.length > 0
+      ? { heading: refused.heading, refusal: refusalMessage(`${object.kind} ${context.namespace}/${name}`, own.errors) }
+      : !skipped && { admitted, namespace: context.namespace }),
+    ...(adoption && {
+      heading: `${what} has no annotation of redis-ha. Assuming that it already runs in a cluster, this is what would happen after: ${adoption.advice.text}`,
+      isAssumed: true,
+    }),
   };
 }
 
@@ -134,22 +116,8 @@ function additions(before: JsonObject, after: JsonObject): Operation[] {
 }
 
 function statusText(status: string): string {
-  const read = (key: string): string => {
-    try {
-      return String(at(JSON.parse(status), key) ?? "?");
-    } catch {
-      return "?";
-    }
-  };
-  return `by version ${read("version")} at ${read("at")}`;
-}
-
-function patched(object: JsonObject, operations: readonly Operation[]): JsonObject {
-  return fastJsonPatch.applyPatch(
-    structuredClone(object) as object,
-    structuredClone(operations) as fastJsonPatch.Operation[],
-    false,
-  ).newDocument as JsonObject;
+  const { version = "?", at: time = "?" } = asObject(parseAnnotation(status)) ?? {};
+  return `by version ${version} at ${time}`;
 }
 
 /** Every setting with the value of its annotation, or with its default. */
@@ -165,10 +133,10 @@ function settingsLines(pod: JsonObject, namespace: string): string[] {
 }
 
 export interface ExplainStyle {
-  readonly diff: boolean;
-  readonly settings: boolean;
+  readonly diff?: boolean;
+  readonly settings?: boolean;
   /** also each part that the webhook adds to a pod */
-  readonly verbose: boolean;
+  readonly verbose?: boolean;
 }
 
 export function renderExplanation(explanation: Explanation, style: ExplainStyle, colors: Colors): string[] {
@@ -205,13 +173,15 @@ const partLines = (operations: readonly Operation[], colors: Colors): string[] =
     ...[...new Set(own.flatMap(described))].map((line) => `    ${line}`),
   ]);
 
+/** The time of a comparison grows with the square of this number. The webhook adds a few hundred lines. */
+const MAX_CHANGED_LINES = 5000;
+
 function diff(before: JsonObject, after: JsonObject, colors: Colors): string[] {
-  const text = (object: JsonObject): string => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false });
-  const colour = { "+": colors.green, "-": colors.red, "@": colors.dim, " ": (line: string) => line };
-  return [
-    "",
-    ...diffLines(text(before), text(after)).map(({ mark, text: line }) =>
-      colour[mark](mark === "@" ? `  ${line}` : `${mark} ${line}`),
-    ),
-  ];
+  const text = (object: JsonObject): string =>
+    stringify(object, { lineWidth: 0, aliasDuplicateObjects: false, compat: "yaml-1.1" });
+  const patch = structuredPatch("", "", text(before), text(after), "", "", { context: 2, maxEditLength: MAX_CHANGED_LINES });
+  if (patch === undefined) return ["", `  more than ${MAX_CHANGED_LINES} lines differ, so they are not shown`];
+  const paint: Record<string, (line: string) => string> = { "+": colors.green, "-": colors.red };
+  const shown = (line: string): string => (paint[line.charAt(0)] ?? String)(`${line[0]} ${line.slice(1)}`);
+  return ["", ...patch.hunks.flatMap(({ lines }) => [colors.dim("  …"), ...lines.map(shown)])];
 }

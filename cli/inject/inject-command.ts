@@ -5,7 +5,7 @@ import type { InjectContext } from "../../webhook/pod/pod.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";
-import { itemsOf, lacksPods, readSource, type Source } from "./documents.ts";
+import { lacksPods, readSource, type Source } from "./documents.ts";
 import { annotationsOf, injectText, type Rewritten, uninjectText } from "./rewrite.ts";
 
 interface Flags extends InjectFlags {
@@ -35,7 +35,7 @@ export function injectCommand(): Command {
     runCommand(async () => {
       const annotations = annotationsOf(flags.cluster, flags.set);
       const context = offlineContext(flags.namespace, flags);
-      const sources = files.map(readSource);
+      const sources = await Promise.all(files.map(readSource));
       const lacking = sources.flatMap((source) => lacksPods(source) ?? []);
       if (lacking.length === sources.length && Object.keys(annotations).length > 0)
         throw new Problem(`there is nothing to annotate: ${lacking.join("; ")}`);
@@ -48,24 +48,19 @@ export function uninjectCommand(): Command {
   return new Command("uninject")
     .description("remove from YAML all that redis-ha added, annotations too; prints the new YAML")
     .argument("<file...>", "- is standard input")
-    .action((files: string[]) => runCommand(async () => write(files.map(readSource), uninjectText)));
+    .action((files: string[]) => runCommand(async () => write(await Promise.all(files.map(readSource)), uninjectText)));
 }
 
 /** Writes YAML to standard output and messages to standard error. After an error no YAML is written. */
 function write(sources: readonly Source[], change: (source: Source) => Rewritten): number {
   const lacking = sources.flatMap((source) => lacksPods(source) ?? []);
-  if (sources.every((source) => itemsOf(source).length === 0)) throw new Problem(lacking.join("; "));
+  if (sources.every(({ items }) => items.length === 0)) throw new Problem(lacking.join("; "));
   const all = sources.map(change);
-  const say = (mark: string, lines: readonly string[]): void => {
-    for (const line of lines) process.stderr.write(`${mark} ${harmless(line)}\n`);
-  };
-  say(
-    " ",
-    all.flatMap(({ notes }) => notes),
-  );
-  say("!", [...lacking, ...all.flatMap(({ warnings }) => warnings)]);
-  const errors = all.flatMap(({ errors: own }) => own);
-  say("error:", errors);
+  const say = (mark: string, line: string): boolean => process.stderr.write(`${mark} ${harmless(line)}\n`);
+  const errors = all.flatMap((one) => one.errors);
+  for (const note of all.flatMap(({ notes }) => notes)) say(" ", note);
+  for (const warning of [...lacking, ...all.flatMap(({ warnings }) => warnings)]) say("!", warning);
+  for (const error of errors) say("error:", error);
   if (errors.length > 0) return EXIT.refused;
   const texts = all.map(({ text }, at) => (at === all.length - 1 || text.endsWith("\n") ? text : `${text}\n`));
   process.stdout.write(texts.map((text, at) => (at === 0 || text.startsWith("---") ? text : `---\n${text}`)).join(""));

@@ -2,13 +2,13 @@
 import type { PodFact } from "../../model/facts.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { NEEDED_COMMANDS } from "../../model/servers/needed-commands.ts";
-import { asString, field, type JsonObject } from "../../webhook/json.ts";
+import { asString, field } from "../../webhook/json.ts";
 import { configFileOf, filePlaces, mountOf, type ServerInPod } from "../../webhook/pod/password-source.ts";
 import { startText } from "../../webhook/pod/plain-server.ts";
 import type { Foreseen } from "./foreseen.ts";
-import { keyOf } from "./keys-in-files.ts";
+import { type InFiles, keyOf } from "./in-files.ts";
 
-export function configurationOutlook(server: ServerInPod, pod: PodFact, objects: readonly JsonObject[]): Foreseen[] {
+export function configurationOutlook(server: ServerInPod, pod: PodFact, objects: InFiles): Foreseen[] {
   const file = configFileOf(server);
   if (file === undefined) return [];
   const [content] = filePlaces(server, file, "config").flatMap(({ text }) =>

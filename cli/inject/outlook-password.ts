@@ -3,10 +3,9 @@ import { type ReadKey, UnknownPassword } from "../../handlers/secrets/container-
 import { choosePassword } from "../../handlers/secrets/password-readings.ts";
 import { ANNOTATION, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
-import type { JsonObject } from "../../webhook/json.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
 import type { Foreseen } from "./foreseen.ts";
-import { keyOf, objectOf } from "./keys-in-files.ts";
+import { type InFiles, keyOf, objectOf } from "./in-files.ts";
 
 const NONE: Foreseen = {
   kind: "warns",
@@ -21,7 +20,7 @@ const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
 export async function passwordOutlook(
   server: ServerInPod,
   { auth, authOptional, cluster }: GroupSettings,
-  objects: readonly JsonObject[],
+  objects: InFiles,
 ): Promise<Foreseen[]> {
   if (auth.kind === "none") return [NONE];
   if (authOptional) return [{ kind: "warns", text: "the password is optional, so the group is open to everybody" }];
@@ -30,14 +29,14 @@ export async function passwordOutlook(
   return [ofSecret({ kind: "Secret", name: auth.name, key: auth.key, optional: false }, objects)];
 }
 
-function ofSecret(reference: KeyReference, objects: readonly JsonObject[]): Foreseen {
+function ofSecret(reference: KeyReference, objects: InFiles): Foreseen {
   if (objectOf(reference, objects) === undefined) return notInFiles(reference);
   const where = `Secret ${reference.name}, key ${reference.key}`;
   if ((keyOf(reference, objects) ?? "") !== "") return passwordIn(where);
   return { kind: "waits", text: `${where} has no password, so no pod starts. Put one there, or set ${ANNOTATION.auth}=none` };
 }
 
-async function ofContainer(server: ServerInPod, objects: readonly JsonObject[]): Promise<Foreseen> {
+async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Foreseen> {
   const missing: KeyReference[] = [];
   const read: ReadKey = (reference) => {
     if (objectOf(reference, objects) === undefined) missing.push(reference);

@@ -10,8 +10,10 @@ import type { Pod, Service } from "../../kube/types.ts";
 import { type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/names.ts";
+import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { asObject, asString, at, type JsonObject, objects as objectsIn, stringMap } from "../../webhook/json.ts";
 import type { Foreseen } from "./foreseen.ts";
+import { type InFiles, podIn, termsOf } from "./in-files.ts";
 
 interface Adopted {
   readonly namespace: string;
@@ -20,21 +22,27 @@ interface Adopted {
   readonly pod: PodFact;
 }
 
-export function servicesOutlook(adopted: Adopted, objects: readonly JsonObject[]): Foreseen[] {
+export function servicesOutlook(adopted: Adopted, objects: InFiles): Foreseen[] {
   const { workload, pod } = adopted;
   const selectsGroup = (matchLabels: Labels): boolean => selects({ matchLabels }, pod.labels ?? {});
-  const services = objects
-    .filter(({ kind }) => kind === "Service")
+  const labels = termsOf({ ...pod.labels, [POD_NAME_LABEL]: pod.name });
+  const services = labels
+    .flatMap((label) => objects(`selects ${label}`))
     .map(asService)
     .filter(
       (service) => selectsWorkload({ service, byAnnotation: true, pods: [pod], selectsGroup }) && listsPort(service, [pod]),
     );
   const isOwn = (object: JsonObject): boolean =>
     object.kind === workload.kind && at(object, "metadata", "name") === at(workload, "metadata", "name");
-  const others = objects.filter((object) => !isOwn(object)).flatMap(podsOf);
+  const othersFor = (service: Service): Pod[] => {
+    const [fewest = []] = termsOf(service.spec?.selector)
+      .map((label) => objects(`pod ${label}`))
+      .sort((a, b) => a.length - b.length);
+    return fewest.filter((object) => !isOwn(object)).flatMap(podsOf);
+  };
   const ofCluster =
     services.length === 0 ? "Services, because the files have none for this Redis" : "Services and pods that the files lack";
-  return [...services.map((service) => ofService(service, adopted, others)), { kind: "unchecked", text: ofCluster }];
+  return [...services.map((service) => ofService(service, adopted, othersFor(service))), { kind: "unchecked", text: ofCluster }];
 }
 
 function ofService(service: Service, { namespace, workload, pod }: Adopted, others: readonly Pod[]): Foreseen {
@@ -67,7 +75,7 @@ function asService(object: JsonObject): Service {
 
 /** A pod of the object, if it makes pods that stay. */
 function podsOf(object: JsonObject): Pod[] {
-  const pod = object.kind === "Pod" ? object : at(object, "spec", "template");
+  const pod = podIn(object);
   if (pod === undefined || object.kind === "Job" || at(object, "spec", "replicas") === 0) return [];
   const containers = objectsIn(at(pod, "spec", "containers")).map((container) => ({
     ports: objectsIn(at(container.object, "ports")).map((port) => port.object),

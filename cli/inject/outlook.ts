@@ -4,10 +4,11 @@ import { podFact } from "../../handlers/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/status/causes.ts";
-import { asObject, asString, at, type JsonObject, named } from "../../webhook/json.ts";
+import { asObject, asString, at, named } from "../../webhook/json.ts";
 import { SERVER_CHECKS, type Server } from "../../webhook/pod/server-checks.ts";
 import type { Explanation } from "./explain.ts";
 import type { Foreseen } from "./foreseen.ts";
+import type { InFiles } from "./in-files.ts";
 import { configurationOutlook } from "./outlook-configuration.ts";
 import { passwordOutlook } from "./outlook-password.ts";
 import { servicesOutlook } from "./outlook-services.ts";
@@ -15,7 +16,7 @@ import { servicesOutlook } from "./outlook-services.ts";
 /** Returns undefined if the object gets no Redis pods of a group. */
 export async function outlookOf(
   { admitted, after, namespace, isAssumed = false }: Explanation,
-  inFiles: readonly JsonObject[],
+  inFiles: (namespace: string) => InFiles,
 ): Promise<Foreseen[] | undefined> {
   if (admitted === undefined || namespace === undefined) return undefined;
   const name = asString(at(admitted, "metadata", "name")) ?? "";
@@ -24,22 +25,11 @@ export async function outlookOf(
   const container = named(at(after, "spec", "containers"), pod?.settings.container ?? "")?.object;
   if (pod?.hasRedis !== true || container === undefined) return undefined;
 
-  const objects = inFiles.filter((object) => (at(object, "metadata", "namespace") ?? namespace) === namespace);
+  const objects = inFiles(namespace);
   const server = { pod: after, container };
-  const ofCluster: Foreseen[] = isAssumed
-    ? [
-        ...servicesOutlook({ namespace, workload: admitted, pod }, objects),
-        {
-          kind: "unchecked",
-          text: "the running server's login, settings and memory. redis-ha checks them before a pod takes over",
-        },
-      ]
-    : [
-        {
-          kind: "unchecked",
-          text: "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations",
-        },
-      ];
+  const unchecked = isAssumed
+    ? "the running server's login, settings and memory. redis-ha checks them before a pod takes over"
+    : "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations";
   return [
     ...(await passwordOutlook(server, pod.settings, objects)),
     ...configurationOutlook(server, pod, objects),
@@ -48,14 +38,15 @@ export async function outlookOf(
       settings: pod.settings,
       workload: workloadNamed(namespace, { kind: String(admitted.kind), name }),
     }),
-    ...ofCluster,
+    ...(isAssumed ? servicesOutlook({ namespace, workload: admitted, pod }, objects) : []),
+    { kind: "unchecked", text: unchecked },
   ];
 }
 
 /** The checks of which the webhook does not warn. A change of the template alone would restart the plain Redis. */
 const serverOutlook = (server: Server): Foreseen[] =>
   [...SERVER_CHECKS.cpu(server), ...SERVER_CHECKS.image(server)]
-    .filter(({ isHint }) => !isHint)
+    .filter(({ level }) => level !== "hint")
     .map(({ problem, advice }) => ({
       kind: "warns",
       text: withHelp(`Redis ${problem}`, `in the change that adds the annotations, or after it, ${advice.text}`),

@@ -10,25 +10,9 @@ import { asObject, asString, field } from "../../webhook/json.ts";
 import { CLI_PASSWORDS } from "../../webhook/pod/env.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
 
-export type Part =
-  | "identity"
-  | "settings"
-  | "boot"
-  | "sentinel"
-  | "archiver"
-  | "exporter"
-  | "command"
-  | "environment"
-  | "volumes"
-  | "probes"
-  | "preStop"
-  | "gate"
-  | "spread"
-  | "resources"
-  | "pull secrets"
-  | "other";
+export type Part = keyof typeof WHY;
 
-export const WHY: Readonly<Record<Part, string>> = {
+export const WHY = {
   identity: "labels with which the handlers find the pod, and a unique label, which the master Service selects",
   settings: "your settings, copied into the pod template; values that redis-ha has derived are added",
   boot: `init container ${INJECTED.bootContainer}: brings the boot scripts into the pod; your image is not changed`,
@@ -47,7 +31,7 @@ export const WHY: Readonly<Record<Part, string>> = {
   resources: "only if the pod-level resources are too small: room for the added containers",
   "pull secrets": "to pull the images of redis-ha (a setting of the installation)",
   other: "other changes",
-};
+} as const;
 
 export const isOurVariable = (name: string): boolean => name.startsWith("REDIS_HA_") || CLI_PASSWORDS.includes(name);
 

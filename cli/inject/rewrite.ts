@@ -5,18 +5,16 @@
 
 import { ANNOTATION, LABEL, MARK, PREFIX } from "../../model/names.ts";
 import { nearestName } from "../../model/text/nearest.ts";
-import { asObject, at, type JsonObject, objects, stringMap } from "../../webhook/json.ts";
+import { asObject, at, type JsonObject } from "../../webhook/json.ts";
 import { NO_MEMBER, runsToItsEnd } from "../../webhook/pod/job-pod.ts";
-import { optsIn } from "../../webhook/pod/opt-in.ts";
-import type { Operation } from "../../webhook/pod/patch.ts";
+import { jsonPointer, type Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
-import { withAssumedPool } from "../../webhook/pod/pool.ts";
 import { readTemplate } from "../../webhook/pod/template-reader.ts";
-import { injectWorkload } from "../../webhook/workload/workload.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
-import { documentsOf, type Item, itemsIn, type Source } from "./documents.ts";
+import { type Item, isJson, type Shape, type Source } from "./documents.ts";
+import { judge, patched } from "./judge.ts";
 import { uninject } from "./uninject.ts";
-import { layoutOf, patchDocument } from "./yaml-patch.ts";
+import { layoutOf, patchDocument, printDocument } from "./yaml-patch.ts";
 
 export interface Rewritten {
   readonly text: string;
@@ -52,30 +50,26 @@ export function annotationsOf(cluster: string | undefined, settings: readonly st
 }
 
 export function injectText(source: Source, options: InjectOptions, context: InjectContext): Rewritten {
-  return rewrite(source, (item) => injectItem(item, options, context));
+  return rewrite(source, (item, shape) => injectItem(item, shape, options, context));
 }
 
 export function uninjectText(source: Source): Rewritten {
-  return rewrite(source, (item) => {
-    const { shape, object, what, document, path } = item;
-    if (shape === undefined) return NOTHING;
-    const pod = asObject(at(object, ...shape.podPath)) ?? {};
-    const { operations, warnings } = uninject(pod);
+  return rewrite(source, ({ object }, { podPath }) => {
+    const pod = asObject(at(object, ...podPath)) ?? {};
+    const ofPod = uninject(pod);
     // Remove the annotations of the workload too, or the webhook copies them into the template again.
-    const own = shape.podPath.length === 0 ? [] : uninject({ metadata: asObject(object.metadata) ?? {} }).operations;
-    if (operations.length + own.length === 0) return NOTHING;
-    patchDocument(document, operations, [...path, ...shape.podPath]);
-    patchDocument(document, own, path);
+    const own = podPath.length === 0 ? [] : uninject({ metadata: asObject(object.metadata) ?? {} }).operations;
+    const operations = [...below(podPath, ofPod.operations), ...own];
+    if (operations.length === 0) return {};
     const { isInGroup, settings } = readTemplate(pod);
     const { namesGroup, ownSettings, replicas } = readWorkload(object);
     const runsRedis = (isInGroup || namesGroup) && ![settings.role, ownSettings[ANNOTATION.role]].includes("sentinel");
     const shrinks = runsRedis && replicas > 1;
-    if (shrinks) document.setIn([...path, "spec", "replicas"], 1);
+    if (shrinks) operations.push({ op: "replace", path: "/spec/replicas", value: 1 });
     return {
-      changed: true,
-      notes: [`${what}: the parts of redis-ha were removed`],
-      warnings: [...warnings, ...(shrinks ? [ONE_REPLICA] : [])].map(prefixedWith(what)),
-      errors: [],
+      operations,
+      notes: ["the parts of redis-ha were removed"],
+      warnings: [...ofPod.warnings, ...(shrinks ? [ONE_REPLICA] : [])],
     };
   });
 }
@@ -83,52 +77,32 @@ export function uninjectText(source: Source): Rewritten {
 const ONE_REPLICA =
   "spec.replicas is 1 now, because more plain pods would be separate masters. Scale the running group to 1 before you apply this";
 
-interface Outcome {
-  readonly changed: boolean;
-  readonly notes: readonly string[];
-  readonly warnings: readonly string[];
-  readonly errors: readonly string[];
-}
+/** The change of one object, and the messages about it. */
+type Outcome = Partial<Omit<Rewritten, "text">> & { readonly operations?: readonly Operation[] };
 
-const NOTHING: Outcome = { changed: false, notes: [], warnings: [], errors: [] };
-const prefixedWith =
-  (what: string) =>
-  (text: string): string =>
-    `${what}: ${text}`;
+const below = (prefix: readonly string[], operations: readonly Operation[]): Operation[] =>
+  operations.map((operation) => ({ ...operation, path: jsonPointer(prefix) + operation.path }));
 
-function injectItem(item: Item, { annotations, full }: InjectOptions, context: InjectContext): Outcome {
-  const { shape, what, document } = item;
-  if (shape === undefined) return NOTHING;
-  const current = (): JsonObject => {
-    const whole = asObject(document.toJS()) ?? {};
-    return item.path.length === 0 ? whole : (objects(whole.items)[Number(item.path[1])]?.object ?? {});
-  };
-  const requested = Object.entries(annotations);
-  for (const [key, value] of requested) {
-    const path = [...item.path, ...shape.podPath, "metadata", "annotations"];
-    if (document.getIn([...path, key]) !== value) document.setIn([...path, key], value);
-  }
-  const object = current();
-  if (!wantsInjection(object, shape.podPath)) {
-    return { ...NOTHING, notes: [`${what}: not changed, it has no annotation of redis-ha (--cluster NAME makes it a group)`] };
-  }
-  if (runsToItsEnd(asObject(at(object, ...shape.podPath)) ?? {}))
-    return { ...NOTHING, notes: [`${what}: not changed, ${NO_MEMBER}`] };
-  const own = shape.kind === "Pod" ? injectPod(object, context) : injectWorkload(object, withAssumedPool(object, context));
-  if (own.errors.length > 0)
-    return { ...NOTHING, warnings: own.warnings.map(prefixedWith(what)), errors: own.errors.map(prefixedWith(what)) };
-  if (shape.kind === "Workload") patchDocument(document, own.operations, item.path);
-  const parts = full ? fullOperations(current(), shape.podPath, context) : [];
-  patchDocument(document, parts, [...item.path, ...shape.podPath]);
-  const changed = requested.length > 0 || parts.length > 0 || (shape.kind === "Workload" && own.operations.length > 0);
+const merged = (value: unknown, [key, ...rest]: readonly string[], entries: JsonObject): JsonObject => ({
+  ...asObject(value),
+  ...(key === undefined ? entries : { [key]: merged(at(value, key), rest, entries) }),
+});
+
+function injectItem(item: Item, shape: Shape, { annotations, full }: InjectOptions, context: InjectContext): Outcome {
+  const path = [...shape.podPath, "metadata", "annotations"];
+  const requested = Object.entries(annotations)
+    .filter(([key, value]) => at(item.object, ...path, key) !== value)
+    .map(([key, value]): Operation => ({ op: "add", path: jsonPointer([...path, key]), value }));
+  const object = requested.length === 0 ? item.object : merged(item.object, path, annotations);
+  const { operations, warnings, errors, skipped } = judge(object, shape, context);
+  if (skipped === "not-annotated")
+    return { notes: ["not changed, it has no annotation of redis-ha (--cluster NAME makes it a group)"] };
+  if (runsToItsEnd(asObject(at(object, ...shape.podPath)) ?? {})) return { notes: [`not changed, ${NO_MEMBER}`] };
+  if (item.mistakes.length > 0) return { errors: item.mistakes };
+  if (errors.length > 0) return { warnings, errors };
+  const parts = full ? fullOperations(patched(object, operations), shape.podPath, context) : [];
   const note = full ? "injected as the webhook would" : "annotated; the webhook injects the rest when the pods are created";
-  return { changed, notes: [prefixedWith(what)(note)], warnings: own.warnings.map(prefixedWith(what)), errors: [] };
-}
-
-function wantsInjection(object: JsonObject, podPath: readonly string[]): boolean {
-  return [[], podPath].some((path) =>
-    optsIn(stringMap(at(object, ...path, "metadata", "annotations")), stringMap(at(object, ...path, "metadata", "labels"))),
-  );
+  return { operations: [...requested, ...operations, ...below(shape.podPath, parts)], notes: [note], warnings };
 }
 
 /**
@@ -141,22 +115,21 @@ function fullOperations(object: JsonObject, podPath: readonly string[], context:
   return operations.filter(({ path }) => !perPod.some((key) => path.endsWith(`/${key}`)));
 }
 
-/** Applies `change` to each YAML document. Unchanged documents are copied byte for byte, including their `---`. */
-function rewrite(source: Source, change: (item: Item) => Outcome): Rewritten {
-  const layout = layoutOf(source.text);
-  let from = 0;
-  let text = "";
-  const outcomes = documentsOf(source).flatMap((document) => {
-    const own = itemsIn(document, source).map(change);
-    const end = document.range[2];
-    text += own.some(({ changed }) => changed) ? document.toString(layout) : source.text.slice(from, end);
-    from = end;
-    return own;
+/** Changes the source's documents in place. Unchanged YAML documents are copied byte for byte, including their `---`. */
+function rewrite({ text, documents, items }: Source, change: (item: Item, shape: Shape) => Outcome): Rewritten {
+  const outcomes = items.map((item) => ({ ...item, ...(item.shape && change(item, item.shape)) }));
+  for (const { document, operations = [], path } of outcomes) patchDocument(document, operations, path);
+  const changed = new Set(outcomes.filter(({ operations = [] }) => operations.length > 0).map(({ document }) => document));
+  // kubectl reads all that begins with a brace as JSON, so the output must not.
+  const wasJson = isJson(text);
+  const layout = wasJson ? ({ lineWidth: 0, collectionStyle: "block" } as const) : layoutOf(text);
+  const texts = documents.map((document, index) => {
+    const start = documents[index - 1]?.tree.range[2] ?? 0;
+    if (!changed.has(document) && !wasJson) return text.slice(start, document.tree.range[2]);
+    // An empty document ends before its line break.
+    return (start > 0 && text[start - 1] !== "\n" ? "\n" : "") + printDocument(document, layout);
   });
-  return {
-    text: outcomes.some(({ changed }) => changed) ? text : source.text,
-    notes: outcomes.flatMap(({ notes }) => notes),
-    warnings: outcomes.flatMap(({ warnings }) => warnings),
-    errors: outcomes.flatMap(({ errors }) => errors),
-  };
+  const all = (kind: keyof Omit<Rewritten, "text">): string[] =>
+    outcomes.flatMap((outcome) => outcome[kind]?.map((line) => `${outcome.what}: ${line}`) ?? []);
+  return { text: texts.join(""), notes: all("notes"), warnings: all("warnings"), errors: all("errors") };
 }

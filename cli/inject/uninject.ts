@@ -15,7 +15,6 @@ import {
   at,
   covers,
   field,
-  type Json,
   type JsonObject,
   named,
   objects,
@@ -23,7 +22,7 @@ import {
   strings,
 } from "../../webhook/json.ts";
 import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
-import { jsonPointer, type Operation, type Path } from "../../webhook/pod/patch.ts";
+import { type Operation, Patch, type Path } from "../../webhook/pod/patch.ts";
 import { tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
 import { SCRATCH_LISTS } from "../../webhook/pod/scratch-volumes.ts";
@@ -142,17 +141,8 @@ function isUsersPassword(item: JsonObject): boolean {
 /** The readiness probe that the webhook adds to a pod with the role sentinel. */
 const SENTINEL_PROBE = { tcpSocket: { port: SENTINEL_PORT }, ...SENTINEL_PROBE_TIMES };
 
-class Work implements Uninjected {
-  readonly operations: Operation[] = [];
+class Work extends Patch implements Uninjected {
   readonly warnings: string[] = [];
-
-  remove(path: Path): void {
-    this.operations.push({ op: "remove", path: jsonPointer(path) });
-  }
-
-  replace(path: Path, value: Json): void {
-    this.operations.push({ op: "replace", path: jsonPointer(path), value });
-  }
 
   /** Removes keys of a map, and the map itself if it is then empty. */
   keys(root: JsonObject, path: readonly string[], shouldRemove: (key: string) => boolean): void {

@@ -21,8 +21,8 @@ export interface Server extends ServerInPod {
 export interface Remark {
   readonly problem: string;
   readonly advice: Advice;
-  /** only `doctor` shows a hint */
-  readonly isHint?: boolean;
+  /** the default is "warning". Only `doctor` shows a hint */
+  readonly level?: "hint" | "warning" | "broken";
 }
 
 /** Leaves out a value with a variable. A configuration file is not visible here. */
@@ -54,10 +54,11 @@ export const SERVER_CHECKS = {
   cpu: ({ pod, container, workload = workloadIn("NAMESPACE") }: Server): Remark[] => {
     const limit = amountOf(container, pod.spec, "limits", "cpu");
     const throttled = `has a CPU limit of ${limit}m. A throttled server answers late, and can be taken for dead`;
-    if (limit > 0) return [{ problem: throttled, advice: ADVICE.removeCpuLimit(), isHint: limit >= LEAST_CPU_LIMIT }];
+    if (limit > 0)
+      return [{ problem: throttled, advice: ADVICE.removeCpuLimit(), level: limit < LEAST_CPU_LIMIT ? "warning" : "hint" }];
     if (amountOf(container, pod.spec, "requests", "cpu") > 0) return [];
     const problem = "has no CPU request, so on a busy node its servers get almost no CPU time";
-    return [{ problem, advice: ADVICE.requestCpu(workload, String(container.name)), isHint: true }];
+    return [{ problem, advice: ADVICE.requestCpu(workload, String(container.name)), level: "hint" }];
   },
 
   image: ({ container, workload = workloadIn("NAMESPACE") }: Server): Remark[] => {

@@ -28,6 +28,9 @@ async function run(command: keyof typeof COMMANDS, files: readonly (string | Buf
   return { code, out, err };
 }
 
+const chainOfAliases = (length: number, uses: number): string =>
+  Array.from({ length }, (_, at) => `a${at}: &a${at} [${at === 0 ? "x" : `*a${at - 1},`.repeat(uses)}]\n`).join("");
+
 describe.each(["explain", "inject", "uninject"] as const)("%s", (command) => {
   test.each([
     ["an empty file", "", "0.yaml is empty"],
@@ -35,12 +38,16 @@ describe.each(["explain", "inject", "uninject"] as const)("%s", (command) => {
     ["plain text", "Error from server (NotFound)", "line 1: this is no Kubernetes object"],
     ["a mistyped kind", GROUP.replace("kind: Deployment", "kind: Deploymnet"), 'no kind "Deploymnet"; did you mean Deployment?'],
     ["a kind in lower case", GROUP.replace("kind: Deployment", "kind: statefulset"), "did you mean StatefulSet?"],
-    ["a no-break space after a key", GROUP.replace("replicas: ", "replicas:\u00a0"), "a no-break space (U+00A0)"],
-    ["a no-break space as indentation", GROUP.replace("  replicas:", "\u00a0\u00a0replicas:"), "a no-break space (U+00A0)"],
-    ["a zero-width space in a key", GROUP.replace("replicas:", "replicas\u200b:"), "an unusual space (U+200B)"],
-    ["a fence of Markdown", `\`\`\`yaml\n${GROUP}\`\`\``, "line 1: this is a fence of Markdown"],
+    ["a kind in capitals", SERVICE.replace("Service", "SERVICE"), 'line 1: there is no kind "SERVICE"'],
+    ["a no-break space after a key", GROUP.replace("replicas: ", "replicas:\u00a0"), "this is not valid YAML"],
+    ["a fence of Markdown", `\`\`\`yaml\n${GROUP}\`\`\``, "line 1: this is not valid YAML"],
+    ["a file above the limit", Buffer.alloc(32 * 1024 * 1024 + 1, "#"), "0.yaml has more than 32 MiB"],
+    ["an object above the limit", "---\nkind: Role\n".repeat(10_001), "line 20002: more than 10000 objects"],
+    ["deep nesting", `a: ${"[".repeat(10_000)}`, "line 1: lists and mappings are nested more than 200 levels"],
+    ["deep nesting through aliases", chainOfAliases(300, 1), "nested more than 200 levels"],
+    ["aliases that multiply", chainOfAliases(30, 9), "line 8: the aliases stand for more than 16 MiB"],
     ["a template", GROUP.replace(/image: .*/, "image: {{ .Values.image }}"), "this is a template"],
-    ["a mistyped key", GROUP.replace("kind: Deployment", "Kind: Deployment"), "has containers, but no kind"],
+    ["a mistyped key", GROUP.replace("kind: Deployment", "Kind: Deployment"), "it needs apiVersion and kind"],
     ["a mistake beside a good workload", `${GROUP}---\n${GROUP.replace("kind: Deployment", "kind: Deploy")}`, 'no kind "Deploy"'],
   ])("%s is an error", async (_, text, message) => {
     expect(await run(command, [text])).toEqual({ code: EXIT.failed, out: "", err: expect.stringContaining(message) });
@@ -103,6 +110,15 @@ test.each(["replicas: 3", "containerPort: 6379"])("explain refuses %s in quotes,
   expect(out).toContain("write a whole number without quotes");
 });
 
+test("a file at the limits of objects and nesting is read", async () => {
+  const text = `${GROUP}${"---\nkind: Role\n".repeat(9999)}v: ${"[".repeat(200)}${"]".repeat(200)}\n`;
+  expect(await run("uninject", [text])).toMatchObject({ code: EXIT.ok });
+});
+
+test("a file with too many tokens is refused", async () => {
+  expect((await run("explain", [`${"\n".repeat(4_000_000)}${GROUP}`])).err).toContain("more than 4000000 YAML tokens");
+});
+
 test("explain says what the added containers request", async () => {
   expect((await run("explain", [GROUP])).out).not.toContain("redis-ha-sentinel");
   expect((await run("explain", [GROUP], "--verbose")).out).toMatch(
@@ -145,6 +161,31 @@ test.each<[says: string, text: string, code: number]>([
   expect(await run("explain", [text], "--settings")).toMatchObject({ code, out: expect.stringContaining(says) });
 });
 
+const variables = (length: number): object => ({ env: Array.from({ length }, (_, at) => ({ name: `A${at}` })) });
+
+test.each<[says: string, text: string]>([
+  ["0.yaml, line 8: metadata.annotations.redis-ha.io/replicas is 3, which", manifest({ ...JOBS, "redis-ha.io/replicas": 3 })],
+  ["redis-ha.io/auth-optional is true", manifest({ ...JOBS, "redis-ha.io/auth-optional": true })],
+  ["containers.0.args.1 is true", manifest(JOBS, { args: ["--appendonly", "yes"] })],
+  ["apiVersion is missing", manifest(JOBS).replace(/^apiVersion.*/, "")],
+  ["thousands of entries in env", manifest(JOBS, variables(2001))],
+  ["more than 20000 values", manifest(JOBS, { args: Array(20_000).fill("a") })],
+])("explain and inject refuse: %s", async (says, text) => {
+  expect(await run("explain", [text])).toMatchObject({ code: EXIT.refused, out: expect.stringContaining(says) });
+  expect(await run("inject", [text])).toEqual({ code: EXIT.refused, out: "", err: expect.stringContaining(says) });
+});
+
+test("the webhook's limits spare an object at the limit, and one that it never gets", async () => {
+  const others = manifest({}, { image: "web:1", ...variables(2001) });
+  expect(await run("explain", [manifest(JOBS, variables(2000)), others])).toMatchObject({ code: EXIT.ok });
+});
+
+test("explain refuses a wrong type in a Service, but knows no fields of another API group", async () => {
+  const service = `${SERVICE}spec: { ports: [{ port: "6379" }] }\n`;
+  expect((await run("explain", [GROUP, service])).out).toContain('1.yaml, line 4: spec.ports.0.port is "6379"');
+  expect((await run("explain", [GROUP, service.replace("v1", "serving.knative.dev/v1")])).code).toBe(EXIT.ok);
+});
+
 test("the webhook warns of a mistyped prefix, and not of another program's annotation or a maxmemory that fits", () => {
   const annotations = { ...JOBS, "redis-ha.io/replicas": "3", "redisha.io/tls": "secret:tls", "prometheus.io/port": "1" };
   const { warnings } = injectWorkload(parse(manifest(annotations, limited("512mb"))), contextAt());
@@ -176,6 +217,7 @@ describe("explain reads the other objects of the files", () => {
   test.each<[says: string, verdict: string, documents: string[]]>([
     ["the group has no password", WORKS, [BY_OPTION, login("")]],
     ["It can gain one later without a stop", WORKS, [manifest({})]],
+    ["runs redis: a pod that restarts may get another", WORKS, [manifest({}, { image: "redis" })]],
     ["CPU limit of 48m", WORKS, [manifest({}, { resources: { limits: { cpu: "48m" } } })]],
     ["CPU limit of 500m", WORKS, [manifest({}, { resources: { limits: { cpu: 0.5 } } })]],
     ["the password in Secret login, key word", WORKS, [BY_OPTION, login("hunter2")]],
@@ -186,6 +228,11 @@ describe("explain reads the other objects of the files", () => {
     ["dir /tmp, which is on no volume", WORKS, [BY_FILE, conf("dir /tmp")]],
     ["not checked: Services, because the files have none", WORKS, [manifest({})]],
     ["Service jobs-master leads to the master", WORKS, [manifest({}), service("jobs-master"), alike("Job")]],
+    [
+      "Service jobs leads to the master",
+      WORKS,
+      [manifest({}), service("jobs"), alike("Deployment").replace("name: web", "$&\n  namespace: far")],
+    ],
     ["service jobs redis-ha.io/leads-to=master", WAITS, [manifest({}), service("jobs"), alike("Deployment")]],
     ["spec.hostNetwork", "verdict: refused", [manifest({}, {}, { hostNetwork: true })]],
   ])("%s", async (says, verdict, documents) => {

@@ -1,8 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { diffLines } from "../../../cli/inject/diff.ts";
-import { itemsOf } from "../../../cli/inject/documents.ts";
+import { parseSource } from "../../../cli/inject/documents.ts";
 import { explainObject, explainPod, renderExplanation } from "../../../cli/inject/explain.ts";
 import { annotationsOf, injectText, uninjectText } from "../../../cli/inject/rewrite.ts";
 import { uninject } from "../../../cli/inject/uninject.ts";
@@ -11,7 +10,7 @@ import { asObject, at, type JsonObject, objects } from "../../../webhook/json.ts
 import { apply, contextAt, injected, redisPod, yaml } from "../webhook/support.ts";
 
 const context = contextAt();
-const source = (text: string) => ({ name: "test.yaml", text });
+const source = (text: string) => parseSource("test.yaml", text);
 const inject = (text: string, wish = {}) => injectText(source(text), { annotations: {}, full: false, ...wish }, context);
 
 const DEPLOYMENT = `# The cache of the shop.
@@ -56,6 +55,19 @@ describe("inject", () => {
     ]);
     expect(text.endsWith(OTHERS)).toBe(true);
     expect(notes).toEqual(["Deployment cache: annotated; the webhook injects the rest when the pods are created"]);
+  });
+
+  test("a number keeps its spelling, and an anchor stays unless its value changes", () => {
+    const volumes = "      volumes: [{name: conf, secret: {secretName: conf, defaultMode: 0440}}]\n";
+    const shared = DEPLOYMENT.replace("{app: cache}}", "&app {app: cache}}").replace("labels: {app: cache}", "labels: *app");
+    const { text } = inject(shared + volumes, wish);
+    for (const part of [volumes, "&app {app: cache}", "labels: *app"]) expect(text).toContain(part);
+    expect(uninjectText(source(text)).text).toContain(volumes);
+    const { spec } = parse(inject(shared, { ...wish, full: true }).text);
+    expect([spec.selector.matchLabels, spec.template.metadata.labels]).toEqual([
+      { app: "cache" },
+      expect.objectContaining({ app: "cache", "redis-ha.io/cluster": "cache" }),
+    ]);
   });
 
   test("a second run changes nothing", () => {
@@ -105,7 +117,7 @@ describe("inject", () => {
   });
 
   test("invalid YAML leads to an error with its line", () => {
-    expect(() => inject("a: [1\nb: 2")).toThrow(/test\.yaml is not valid YAML: .*line/s);
+    expect(() => inject("a: [1\nb: 2")).toThrow("test.yaml, line 2: this is not valid YAML");
   });
 });
 
@@ -183,9 +195,9 @@ describe("explain", () => {
   const style = { diff: false, settings: false, verbose: true };
 
   test("a file: each part that will be injected is listed", () => {
-    const [item] = itemsOf(source(inject(DEPLOYMENT, { annotations: annotationsOf("cache", []) }).text));
+    const [item] = source(inject(DEPLOYMENT, { annotations: annotationsOf("cache", []) }).text).items;
     if (item?.shape === undefined) throw new Error("no shape");
-    const lines = renderExplanation(explainObject(item.object, item.what, item.shape, context), style, PLAIN);
+    const lines = renderExplanation(explainObject(item, context), style, PLAIN);
     for (const part of ["identity", "boot", "sentinel", "command", "environment", "probes", "preStop", "gate"])
       expect(
         lines.some((line) => line.startsWith(`  ${part}  `)),
@@ -210,22 +222,15 @@ describe("explain", () => {
   });
 });
 
-describe("the difference of two texts", () => {
-  test("shows changes with two lines of context, and nothing for equal texts", () => {
-    const before = ["a", "b", "c", "d", "e", "f", "g"].join("\n");
-    const after = ["a", "b", "c", "x", "e", "f", "g"].join("\n");
-    expect(diffLines(before, after).map(({ mark, text }) => mark + text)).toEqual([
-      "@…",
-      " b",
-      " c",
-      "-d",
-      "+x",
-      " e",
-      " f",
-      "@…",
-    ]);
-    expect(diffLines(before, before)).toEqual([]);
-  });
+test("the difference shows changes with two lines of context, and nothing for equal objects", () => {
+  const [before, style] = [
+    { a: 1, b: 1, c: 1, d: 1, e: 1, f: 1, g: 1 },
+    { diff: true, settings: false, verbose: false },
+  ];
+  const diff = (after: JsonObject): string[] =>
+    renderExplanation({ ...explainPod({}), warnings: [], before, after }, style, PLAIN).slice(2);
+  expect(diff({ ...before, d: 2 })).toEqual(["  …", "  b: 1", "  c: 1", "- d: 1", "+ d: 2", "  e: 1", "  f: 1"]);
+  expect(diff(before)).toEqual([]);
 });
 
 test("a Job is left as it is, with the reason", () => {
