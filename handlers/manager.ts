@@ -37,6 +37,7 @@ import { NodeFacts } from "./watch/nodes.ts";
 import { groupOf } from "./watch/pod-spec.ts";
 import { watchProxies } from "./watch/proxy-watch.ts";
 import { withSecretCache } from "./watch/secret-cache.ts";
+import { watchSelectingServices } from "./watch/selecting-services.ts";
 import { watchUninjected } from "./watch/uninjected.ts";
 import { usedOfBudget, usedOfPod, usedOfPolicy, usedOfService } from "./watch/used-fields.ts";
 import { WorkloadRefs } from "./watch/workload-refs.ts";
@@ -157,6 +158,10 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     onEvent: (_, service) => wakeOwner(service),
     onRestart: restarted("Service"),
   });
+  const selecting = watchSelectingServices(
+    { kube, log, pace, memory: secondaryMemory, onRestart: restarted("OtherService") },
+    inNamespace,
+  );
   const slices = watchObjects<EndpointSlice>({
     ...common,
     path: PATH.endpointSlices(inNamespace),
@@ -218,7 +223,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const argoCd = lookUpArgoCd(kube, log, inNamespace);
   const workloads = new WorkloadRefs(kube);
   const readPod = podReader(options.forbidden);
-  const watched = { pods, services, slices, proxies, disruptionBudgets, policies, nodes, secrets };
+  const watched = { pods, services, selecting, slices, proxies, disruptionBudgets, policies, nodes, secrets };
   const watches = {
     kube,
     log,

@@ -1,5 +1,6 @@
 /** `redis-ha restart`: replaces the pods of one group or of many, one group at a time. It needs only the user's own rights. */
 import { Command, InvalidArgumentError, Option } from "commander";
+import { REASON } from "../../model/reasons.ts";
 import { plural } from "../../model/text/plural.ts";
 import { shell } from "../../model/text/shell.ts";
 import { type AskingFlags, agreed, interruptible, printResult, say } from "../archive/output.ts";
@@ -25,6 +26,8 @@ interface Row extends GroupName {
   readonly outcome: GroupResult["outcome"] | "planned" | "untouched";
   readonly workloads?: readonly string[];
   readonly why?: string;
+  /** the restart is the last step of a change of its password */
+  readonly endsFormerPassword?: true;
 }
 
 export function restartCommand(): Command {
@@ -82,9 +85,10 @@ async function choiceOf(target: Target, groups: readonly SeenGroup[], { outdated
   return { ...choice, otherVersionThan: installed };
 }
 
-function rowOf({ status: { namespace, cluster } }: SeenGroup, step: Step): Row {
-  const name = { namespace, cluster };
-  if (step.action === "none") return { ...name, outcome: "current" };
+function rowOf({ status: { namespace, cluster, notes } }: SeenGroup, step: Step): Row {
+  if (step.action === "none") return { namespace, cluster, outcome: "current" };
+  const isLastStep = step.action !== "skip" && notes.some(({ reason }) => reason === REASON.PasswordChanging);
+  const name = { namespace, cluster, ...(isLastStep && { endsFormerPassword: true as const }) };
   if (step.action === "restart") return { ...name, outcome: "planned", workloads: step.workloads.map(nameOfWorkload) };
   return { ...name, outcome: step.action === "wait" ? "planned" : "skipped", why: step.why };
 }
@@ -97,7 +101,10 @@ function planLines(plan: readonly Row[]): string[] {
   });
   const current = plan.length - shown.length;
   const rest = current > 0 || shown.length === 0 ? [`nothing to restart in ${plural(current, "group")}`] : [];
-  return [...table(rows), ...rest];
+  const lockOuts = shown
+    .filter(({ endsFormerPassword }) => endsFormerPassword)
+    .map((row) => `${row.namespace}/${row.cluster}: this ends the former password. Clients that still use it are locked out`);
+  return [...table(rows), ...lockOuts, ...rest];
 }
 
 /** Stops at the first group that does not recover, because the same cause would harm the next one. */

@@ -34,6 +34,7 @@ import { type NodeFacts, withNode } from "../watch/nodes.ts";
 import { podFact } from "../watch/pod-fact.ts";
 import type { ProxyWatch } from "../watch/proxy-watch.ts";
 import { rivalsOf } from "../watch/rivals.ts";
+import type { SelectingServices } from "../watch/selecting-services.ts";
 import { settingsPod, withLastValid, withOptionalPassword } from "../watch/valid-settings.ts";
 import { podRef, type WorkloadRefs } from "../watch/workload-refs.ts";
 
@@ -47,6 +48,7 @@ export interface Watches {
   readonly term: () => number;
   readonly pods: ObjectWatch<Pod>;
   readonly services: ObjectWatch<Service>;
+  readonly selecting?: SelectingServices;
   readonly slices: ObjectWatch<EndpointSlice>;
   readonly proxies: ProxyWatch;
   readonly disruptionBudgets: ObjectWatch<PodDisruptionBudget>;
@@ -183,6 +185,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     },
     service,
     services: () => indexes.servicesOf(`${namespace}/${cluster}`),
+    selectingServices: () => watches.selecting?.of(namespace, facts()),
     slice: (name) => slices.items().get(`${namespace}/${name}`),
     rivals: (name) => rivalsOf(group, name, pods.items().values()),
     selectsPod: (selector) => own().some(({ metadata }) => selects({ matchLabels: selector }, metadata?.labels ?? {})),

@@ -11,6 +11,7 @@ import { lookUpStillServing } from "../lookups/still-serving.ts";
 import { separateLost } from "../model/lost-pods.ts";
 import { givenUsers } from "../observe/given-users.ts";
 import { GroupLinks } from "../observe/group-links.ts";
+import { ACL_LOG } from "../observe/logins-log.ts";
 import { LoginsReader } from "../observe/logins-reader.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { unusable } from "../owned/master-service.ts";
@@ -90,6 +91,7 @@ export class Observer {
     this.#withLookups = groupLookups({
       ...options,
       wake,
+      readAclLog: async (uid) => (await this.links.redisLink(uid)?.all([ACL_LOG]))?.[0],
       listReplicas: async (uid) => (await this.links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
     });
   }
@@ -205,6 +207,7 @@ export class Observer {
       serviceFlaw: service && unusable(service, source.pods()),
       failedWrites: failedWrites?.lasting() ?? [],
       userServices: userServices(source.services?.() ?? []),
+      selectingServices: source.selectingServices?.(),
       endpoints: source.endpoints.pods(),
       proxiesFreeInMs: source.proxiesFreeInMs(),
       pauses: new Map([

@@ -9,12 +9,14 @@ import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeploy
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
 import { lookUpPasswordWorkloads } from "./password-workloads.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
+import { lookUpRefusedLogins } from "./refused-logins.ts";
 import { lookUpRehearsal } from "./rehearsal.ts";
 import { lookUpServiceCandidates } from "./service-candidates.ts";
 import { lookUpScale } from "./workload-scales.ts";
 
 export interface LookupOptions extends GroupOptions {
   readonly listReplicas: ListReplicas;
+  readonly readAclLog: (uid: string) => Promise<unknown>;
   /** starts a round, for an answer that a change of master waits for */
   readonly wake: () => void;
 }
@@ -36,11 +38,13 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   currentRevision: lookUpCurrentRevision,
   // While the password is optional, or logins are refused after that: which command takes the next step?
   passwordWorkloads: lookUpPasswordWorkloads,
+  // While logins are refused: whose?
+  refusedLogins: lookUpRefusedLogins,
   // While a server outside the group replicates from it: whose pod is that?
   foreignReplicas: lookUpForeignReplicas,
   // When a pod stands still or was killed: what does the kubelet say?
   podEvents: lookUpPodEvents,
-  // In an adoption, while a Service is missing, or while clients write to a replica: which Services select the pods?
+  // In an adoption, when a Service appears or is missing, or while clients write to a replica: which Services select the pods?
   serviceCandidates: lookUpServiceCandidates,
   // In a cluster with Argo CD: does an Application stay OutOfSync because redis-ha overrides its manifests?
   argoDrift: lookUpArgoDrift,

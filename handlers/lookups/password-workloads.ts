@@ -3,7 +3,7 @@ import { type AdvisedWorkload, workloadNamed } from "../../model/advice/kubectl.
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { LOOKUP_MS } from "../../model/timing.ts";
-import { refusesLogins } from "../policies/users/optional-password.ts";
+import { refusesSinceOpen } from "../policies/users/refused-logins.ts";
 import type { GroupOptions } from "../shared/source.ts";
 import { Lookup } from "./lookup.ts";
 import { findWorkload } from "./workloads.ts";
@@ -29,7 +29,7 @@ export function lookUpPasswordWorkloads({
   }
 
   return (facts, memory) => {
-    const isNeeded = facts.settings.authOptional === true || refusesLogins(facts.at, memory.sinceOpen);
+    const isNeeded = facts.settings.authOptional === true || refusesSinceOpen(facts.at, memory.refusals);
     if (!isNeeded) return lookup.of(undefined);
     // Each step brings pods of a new revision.
     const revisions = new Set(facts.members.map(({ pod }) => pod.revision));

@@ -37,6 +37,7 @@ export interface GroupSource {
   service(name: string): Service | undefined;
   /** all Services with the label of the group */
   services?(): readonly Service[];
+  selectingServices?(): GroupFacts["selectingServices"];
   /** an EndpointSlice of the namespace that has the label of any group */
   slice?(name: string): EndpointSlice | undefined;
   /** returns the result of `service(name)`, converted to a fact */

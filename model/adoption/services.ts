@@ -38,6 +38,8 @@ export interface ServiceCandidates {
 export interface UserServiceFacts {
   /** the user's Services that have the group's label */
   readonly userServices?: readonly UserService[] | undefined;
+  /** the versions of the Services without that label that select all Redis pods, and may take writes, by name */
+  readonly selectingServices?: ReadonlyMap<string, string> | undefined;
   /** read only for the causes in policies/services/search.ts */
   readonly serviceCandidates?: ServiceCandidates | Unread | undefined;
 }

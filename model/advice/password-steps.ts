@@ -18,6 +18,13 @@ function step(workloads: Workloads, values: Readonly<Record<string, string | nul
   return joined(commands, " && ");
 }
 
+/** `rollout undo` restores only the template of a StatefulSet, so an annotation that opens the group belongs there. */
+function undoable(workload: AdvisedWorkload): AdvisedWorkload {
+  if (workload.kind !== "statefulset" || workload.annotations === undefined) return workload;
+  const { [ANNOTATION.cluster]: _, ...own } = workload.annotations.own;
+  return { ...workload, annotations: { ...workload.annotations, own } };
+}
+
 export const ON_PASSWORD_STEPS = {
   addOptionalPassword: change(
     (workloads: Workloads, auth: string = "generated") =>
@@ -30,7 +37,7 @@ export const ON_PASSWORD_STEPS = {
   /** @param auth replaces `container`, with which a password cannot be optional */
   openAgain: change((workloads: Workloads, auth?: string) => {
     const values = { ...(auth !== undefined && { [ANNOTATION.auth]: auth }), [ANNOTATION.authOptional]: "true" };
-    return say`make the password optional, which opens the group to everybody: ${step(workloads, values)}`;
+    return say`give each client the user default, because an open server refuses a password without it. Then make the password optional, which opens the group to everybody: ${step(workloads.map(undoable), values)}`;
   }),
   awaitRollout: wait((workload: AdvisedWorkload) => say`wait for its end: ${onWorkload(workload, "rollout status")}`),
 };

@@ -23,16 +23,24 @@ export interface ClientErrors {
   readonly noScript?: ErrorSeries | undefined;
 }
 
-/** The refused logins of a group that has just begun to demand its password. */
-export interface SinceOpen {
+/** An entry of a server's ACL LOG. */
+export interface RefusedLogin {
+  readonly address: string;
+  readonly count: number;
+  /** wall time */
+  readonly last: number;
+}
+
+/** The refused logins of a group. */
+export interface LoginRefusals {
   /** when a pod's password was last optional */
-  readonly openAt: number;
+  readonly openAt: number | undefined;
   /** `Usage.loginErrors` by pod UID */
   readonly counts: ReadonlyMap<string, number>;
   /** when they were read, and how many replicas had no link to a master then */
   readonly readAt: number;
   readonly connecting: number;
-  readonly refusedAt?: number | undefined;
+  readonly series?: ErrorSeries | undefined;
 }
 
 /** When the master Service last led to a server, and when its clients were last disconnected. */

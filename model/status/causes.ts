@@ -1,6 +1,6 @@
 /** The types with which redis-ha says why a pod stands still or a server has died, and the form of such a message. */
 
-import type { SinceOpen } from "../servers/client-errors.ts";
+import type { LoginRefusals } from "../servers/client-errors.ts";
 import type { WatchedWork } from "../servers/work.ts";
 
 /** What keeps a pod from being ready, in the words of the scheduler or the kubelet. */
@@ -110,7 +110,7 @@ export interface CausesMemory {
   readonly enforced?: ReadonlyMap<string, Usage["enforced"]> | undefined;
   /** when each of these counters last rose, by run ID */
   readonly enforcedAt?: ReadonlyMap<string, Partial<Usage["enforced"]>> | undefined;
-  readonly sinceOpen?: SinceOpen | undefined;
+  readonly refusals?: LoginRefusals | undefined;
   /** since when too few sentinels have answered */
   readonly quorumShortSince?: number | undefined;
   /** since when too few sentinels have reached the confirmed master with this pod UID */

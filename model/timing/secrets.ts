@@ -24,10 +24,10 @@ export const CERTIFICATES = {
   formerMs: 1_800_000,
 } as const;
 
-/** Refused logins after a group has begun to demand its password. */
+/** Refused logins. They count as ended after NAMES.strayQuietMs without one. */
 export const LOGINS = {
-  /** They count for this long after the password was optional, or after the last one. So a nightly job shows too. */
+  /** A single one is reported for this long after the password was optional. So a nightly job shows too. */
   watchedMs: 25 * 3_600_000,
-  /** The Warning stands this long after one. That is longer than the pause of a client in CrashLoopBackOff. */
-  reportedMs: 6 * 60_000,
+  /** How far the Warning looks back in ACL LOG, and how often it reads that again. */
+  reportedMs: 60_000,
 } as const;

@@ -1,6 +1,8 @@
 /** The facts, the memory and the actions of a change of the group's password (docs/design/passwords.md). */
 import type { AdvisedWorkload } from "../advice/kubectl.ts";
+import type { Unread } from "../lookup.ts";
 import type { Reason } from "../reasons.ts";
+import type { RefusedLogin } from "../servers/client-errors.ts";
 
 /**
  * The passwords that one Redis or Sentinel accepts, and the password with which it logs in to the others. All passwords
@@ -65,6 +67,8 @@ export interface PasswordFacts {
   readonly passwordProblem?: string | undefined;
   /** a server has just started during a password change, and the sentinels may not be logged in to it yet */
   readonly loginsPending?: boolean;
+  /** read only while the servers refuse logins */
+  readonly refusedLogins?: readonly RefusedLogin[] | Unread | undefined;
 }
 
 /** What the policy `passwordChange` knows from the last reading of the servers. */

@@ -51,6 +51,8 @@ export interface SeenServer {
   readonly atStart: ReadonlyMap<string, string | undefined>;
   /** no client had changed a user before the first reading */
   readonly isStartCertain: boolean;
+  /** absent: it comes from the stored record */
+  readonly isOwnReading?: true;
 }
 
 export interface UserRecord {

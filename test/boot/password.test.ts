@@ -2,7 +2,9 @@
  * The password in the group's Secret changes while the group runs and some of its containers restart. No write may be
  * lost, and all servers, sentinels and handlers must still be able to log in.
  */
+import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { hashOf } from "../../handlers/observe/logins.ts";
@@ -164,6 +166,9 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   handlers.start();
   await whole(pods, handlers, THIRD);
   await all(SECOND, true);
+  const stays = connect({ host: other.ip, port: REDIS_PORT }).on("error", () => undefined);
+  stays.write(`*2\r\n$4\r\nAUTH\r\n$${SECOND.length}\r\n${SECOND}\r\n`);
+  expect(String(await once(stays, "data"))).toBe("+OK\r\n");
   for (const pod of [first, replica]) {
     restart(pod, THIRD);
     await whole(pods, handlers, THIRD);
@@ -172,6 +177,14 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   await all(SECOND, false);
   await all(THIRD, true);
   await handlers.untilNotice("PasswordChanged");
+  await until("the end of a connection with a former password", async () => stays.readableEnded || stays.destroyed);
+
+  await whole(pods, handlers, THIRD);
+  const refusal = await until("a warning", async () => {
+    await accepts(other, REDIS_PORT, SECOND);
+    return handlers.notices.find((text) => text.startsWith("LoginsRefused"));
+  });
+  expect(refusal).toMatch(/: \d+ refused logins, the last at 20\S+Z, lately from 127\./);
 }
 
 test.concurrent("another replica of redis-ha becomes the leader in the middle of a change: the password in use stays valid", async () => {

@@ -193,9 +193,19 @@ describe("a change at run time", () => {
     expect([group.rulesOf("shop"), group.rulesOf("mail")]).toEqual([[THIRD], [NEW]]);
   });
 
-  test("is undone on a replica", () => {
-    const group = groupOf(SHOP).settle().change("b", "shop", NEW).change("b", "stray", NEW).settle();
-    expect([group.rulesOf("shop"), group.rulesOf("stray")]).toEqual([[OLD], [undefined]]);
+  test.each([NEW, undefined])("(%s) counts on a replica too", (rules) => {
+    const group = groupOf(SHOP).settle().change("b", "shop", rules).change("b", "job", NEW).settle();
+    expect([group.rulesOf("shop"), group.rulesOf("job")]).toEqual([[rules], [NEW]]);
+  });
+
+  test("of the master wins a tie", () => {
+    expect(groupOf(SHOP).settle().change("b", "shop", NEW).change("a", "shop", THIRD).settle().rulesOf("shop")).toEqual([THIRD]);
+  });
+
+  test("is not undone by a replica that has a late copy of a former leader", () => {
+    const group = groupOf(SHOP).settle().change("a", "shop", THIRD);
+    group.round();
+    expect(group.restartHandlers().change("b", "shop", NEW).settle().rulesOf("shop")).toEqual([THIRD]);
   });
 
   test("is not sent again to a server that has refused it", () => {

@@ -44,12 +44,12 @@ refused logins after the last step are reported with the way back:
       plan: []
       says: [LoginsRefused]
       because: [kubectl -n shop annotate deployment cache redis-ha.io/auth-optional=true --overwrite]
-    - { at: 300s, plan: [], says: [LoginsRefused] }
-    - { at: 400s, when: no further login was refused, plan: [], says: [] }
+    - { at: 30s, plan: [], says: [LoginsRefused] }
+    - { at: 60s, when: no further login was refused, plan: [], says: [] }
     - { at: 80000s, when: a nightly job runs, redis: { a: master 9 noauth=2 }, plan: [], says: [LoginsRefused] }
     - { at: 180000s, redis: { a: master 9 noauth=3 }, plan: [], says: [] }
 
-refused logins of a group that was not open are not reported:
+a command before the login is not reported in a group that was not open:
   rounds:
     - redis: { a: master 9 noauth=1, b: replica a 9, c: replica a 9 }
       sentinels: *sentinels

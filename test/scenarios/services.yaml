@@ -41,7 +41,7 @@ only eight Services follow:
       because: [Service s (only 8 can follow)]
 
 an adoption without a switchover takes the Services afterwards:
-  about: a Service that appears later was made for the group as it is
+  about: one that appears later and selects only some pods is left alone
   rounds:
     - settings: { adoption: restart }
       redis: &redis { a: master 9, b: replica a 9, c: replica a 9 }
@@ -54,7 +54,17 @@ an adoption without a switchover takes the Services afterwards:
     - { at: 3s, services: { tls: follower }, plan: [], says: [] }
     - { at: 400s, when: the adoption is long over, services: { shared: "" }, plan: [] }
 
-a group that was not adopted takes a Service only on request:
+a Service that selects all pods follows the master, whenever it was made:
+  rounds:
+    - redis: *redis
+      sentinels: *sentinels
+      service: { selects: a, record: a epoch 7 }
+      services: { bus: selects-all created=-1s, shared: selects-all selects-others, reports: selects-all leads-to=all-pods }
+      plan: [take bus]
+      says: [ServiceUnusable]
+      because: [Service shared (it also selects]
+
+a group that was not adopted takes any other Service only on request:
   about: and gives it back on request
   rounds:
     - redis: *redis

@@ -7,6 +7,9 @@ export function userServicesOf(lines: Lines, { servicesUnread = false, wasAlone 
   const all = Object.entries(lines).map(([name, line]) => serviceOf(name, new Words(line ?? "")));
   return {
     userServices: all.filter(({ hasLabel }) => hasLabel),
+    selectingServices: new Map(
+      all.filter(({ name }) => new Words(lines[name] ?? "").has("selects-all")).map(({ name }) => [name, "1"]),
+    ),
     serviceCandidates: servicesUnread ? "unread" : { services: all.filter(({ role }) => role === undefined), wasAlone },
   };
 }

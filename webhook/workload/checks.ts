@@ -10,6 +10,7 @@ import { checkImages } from "./image-change.ts";
 import { checkLeaving, leavingWarnings } from "./leaving.ts";
 import { oneNodeWarnings } from "./one-node.ts";
 import { checkPasswordStep, passwordStepWarnings } from "./password-steps.ts";
+import { probeLoginWarnings } from "./probe-login.ts";
 import { checkRelease } from "./release-tag.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
@@ -74,6 +75,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "change", warnings: ({ plan }) => plan.warnings },
   { on: ALL, about: "change", warnings: ({ change, plan }) => changeWarnings(change, plan.target) },
   { on: ["leave"], about: "change", withoutAnnotations: true, warnings: ({ change }) => leavingWarnings(change) },
+  { on: ["leave"], about: "change", withoutAnnotations: true, warnings: ({ change }) => probeLoginWarnings(change) },
   { on: UPDATES, about: "change", warnings: ({ change }) => checkImages(change.old?.template, change.template) },
   { on: ALL, about: "object", warnings: ({ settings }) => settings.warnings },
   { on: ALL, about: "object", warnings: ({ pod }) => pod.warnings },

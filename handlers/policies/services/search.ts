@@ -4,7 +4,7 @@ import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import { lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { TLS_PORT } from "../../../model/names.ts";
-import { REASON } from "../../../model/reasons.ts";
+import { isClaim, REASON } from "../../../model/reasons.ts";
 import { SERVICES } from "../../../model/timing.ts";
 import { adopter } from "../adoption/server-pair.ts";
 import { goesOn } from "../diagnosis/error-series.ts";
@@ -61,15 +61,21 @@ export function knownServices({ at, members, userServices = [] }: GroupFacts, me
   return known;
 }
 
+/** The Services that would spread the clients of a group with a master over its pods, whenever they were made. */
+export function selectingServices({ masterService, selectingServices }: GroupFacts): ReadonlyMap<string, string> {
+  const record = masterService?.record;
+  return record === undefined || isClaim(record) || selectingServices === undefined ? new Map() : selectingServices;
+}
+
 export interface SearchCause {
   /** a search begins at once when this changes */
   readonly what: string;
   readonly againMs: number;
 }
 
-/** Empty for a calm group. */
+/** Empty for a calm group whose Services all have their place. */
 export function searchCauses(facts: GroupFacts, memory: Memory): SearchCause[] {
-  const { soonMs, answerMs, rarelyMs, adoptionMs, awaitedMs } = SERVICES;
+  const { soonMs, answerMs, rarelyMs, adoptionMs, awaitedMs, forgetMs } = SERVICES;
   // Each replica of the handlers shows this warning.
   const causes: SearchCause[] = goesOn(memory.clientErrors?.readOnly) ? [{ what: "writes at a replica", againMs: rarelyMs }] : [];
   if (!facts.leading) return causes;
@@ -77,6 +83,7 @@ export function searchCauses(facts: GroupFacts, memory: Memory): SearchCause[] {
   if (adoptedAt(facts) !== undefined) causes.push({ what: "adoption", againMs: adoptionMs });
   for (const { name, resourceVersion } of (facts.userServices ?? []).filter(asksToFollow))
     causes.push({ what: `request ${name} ${resourceVersion}`, againMs: rarelyMs });
+  for (const [name, version] of selectingServices(facts)) causes.push({ what: `selects ${name} ${version}`, againMs: forgetMs });
   for (const [name, { missingSince }] of knownServices(facts, memory))
     if (missingSince !== undefined)
       causes.push({ what: `missing ${name}`, againMs: facts.at - missingSince < awaitedMs ? soonMs : rarelyMs });

@@ -4,7 +4,7 @@ import type { GroupFacts } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { masterServiceName } from "../../../model/names.ts";
-import { adoptedAt, asksToFollow, isBeforeSwitchover, knownServices } from "./search.ts";
+import { adoptedAt, asksToFollow, isBeforeSwitchover, knownServices, selectingServices } from "./search.ts";
 
 /** Each one costs a write in each change of master. */
 const MAX_FOLLOWERS = 8;
@@ -43,6 +43,7 @@ export function wantedServices(facts: GroupFacts, memory?: Memory): WantedServic
     if (asksToFollow(service)) return true;
     // owned/services.ts gets the master Service back.
     if (known.has(service.name) && !isBeforeSwitchover(facts)) return service.name !== masterName && !service.isRoutedByOwner;
+    if (selectingServices(facts).has(service.name) && service.name !== masterName) return true;
     return wasOfPlainRedis(service, facts) && isForWriting(service, wasAlone);
   };
 
@@ -59,7 +60,7 @@ export function wantedServices(facts: GroupFacts, memory?: Memory): WantedServic
   return { toTake, toReturn: followers.filter(({ leadsTo }) => leadsTo === "all-pods"), leftOut };
 }
 
-/** A Service that appears after the adoption was made for the group as it is. */
+/** The headless Services and those for reading follow only if they have led to a plain Redis. */
 function wasOfPlainRedis({ hasLabel, createdAt }: UserService, facts: GroupFacts): boolean {
   if (hasLabel) return false;
   const since = adoptedAt(facts);

@@ -126,7 +126,10 @@ function hasSaved(server: ReadServer, record: UserRecord | undefined): boolean {
   return server.users.isSaved || (isUncounted && [...(record?.users.values() ?? [])].some(({ change }) => change !== undefined));
 }
 
-/** Whether a change on this server is a change of the group's users. */
+/**
+ * Whether a change on this server is a change of the group's users. A replica may differ from a stored record, or from its
+ * start, by a copy of a former leader. So there only a change between two readings of this leader counts.
+ */
 function decides(
   { member, redis }: ReadServer,
   servers: readonly ReadServer[],
@@ -136,7 +139,10 @@ function decides(
   const isMaster = master === undefined ? redis.role === "master" : member.pod.uid === master;
   // The master's last changes may have reached only the replicas, and not the stored record.
   const isMasterLost = record?.isLoaded === true && !servers.some((one) => one.redis.runId === record.master);
-  return isMaster || redis.runId === record?.master || isMasterLost;
+  const seen = record?.servers.get(member.pod.uid);
+  return (
+    isMaster || redis.runId === record?.master || isMasterLost || (seen?.runId === redis.runId && seen.isOwnReading === true)
+  );
 }
 
 function readingOf(server: ReadServer, record: UserRecord | undefined, isSaved: boolean, decides: boolean): Reading {
@@ -222,7 +228,8 @@ function seenServers(
   const servers = new Map([...(before?.servers ?? [])].filter(([uid]) => members.some(({ pod }) => pod.uid === uid)));
   for (const { server, about, atStart } of readings) {
     const { member, redis, users } = server;
-    servers.set(member.pod.uid, { runId: redis.runId, rules: users.rules, atStart, isStartCertain: about.isStartCertain });
+    const { isStartCertain } = about;
+    servers.set(member.pod.uid, { runId: redis.runId, rules: users.rules, atStart, isStartCertain, isOwnReading: true });
   }
   return new Map([...servers].slice(-MAX_RECORD.servers));
 }

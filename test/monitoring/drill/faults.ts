@@ -125,7 +125,7 @@ export const FAULTS: readonly Fault[] = [
     status: /degraded/,
     manifest: async () => quickstart({ [ANNOTATION.auth]: "none" }),
     cause: async ({ kubectl }) => {
-      await kubectl("expose", "deployment", "cache", "--name=redis", "--port=6379");
+      await kubectl("expose", "deployment", "cache", "--name=redis", "--port=6379", "--cluster-ip=None");
       const write = "trap exit TERM; while sleep 0.5; do timeout 2 redis-cli -h redis incr n; done";
       await kubectl("run", "writer", "--image=docker.io/library/redis:7", "--command", "--", "sh", "-c", write);
       return { words: { SERVICE: "redis" } };

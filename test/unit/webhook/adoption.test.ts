@@ -225,6 +225,17 @@ describe("the way back", () => {
       expect(update(withAuth(auth), plain).warnings).toContainEqual(warning);
     });
 
+    test.for([
+      ["redis-cli ping | grep PONG", [], true],
+      ["redis-cli ping | grep PONG", [{ name: "REDISCLI_AUTH", value: "own" }], false],
+      ["redis-cli -a own ping", [], false],
+    ] as const)("and for the probe %s with the variables %j", ([command, env, warns]) => {
+      const readinessProbe = { exec: { command: ["sh", "-c", command] } };
+      const containers = [{ name: "redis", image: "redis:7", args: ["--requirepass", "own"], env, readinessProbe }];
+      const guarded = { ...plain, spec: { ...asObject(plain.spec), template: { spec: { containers } } } };
+      expect(update(withAuth("generated"), guarded).warnings).toEqual(warns ? [expect.stringContaining("REDISCLI_AUTH")] : []);
+    });
+
     test("unless the group had none, or the plain Redis has its own", () => {
       expect(update(withAuth("none"), plain)).toMatchObject({ errors: [], warnings: [] });
       const containers = [{ name: "redis", image: "redis:7", args: ["--requirepass", "own"] }];
