@@ -36,7 +36,7 @@ export function plainValue(text: string): Json {
   if (/^([nN]|[nN]o|NO|[fF]alse|FALSE|[oO]ff|OFF)$/.test(text)) return false;
   if (/^([-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/.test(text)) return Number.NaN;
   if (!/^([-+\d]|\.\d+(_\d+)*([eE][-+]?\d+(_\d+)*)?$)/.test(text)) return text;
-  const [, sign, digits = ""] = /^([-+]?)(.*)$/s.exec(text.replaceAll("_", "")) ?? [];
+  const [, sign, digits = ""] = /^([-+]?)(.*)$/s.exec(text.replaceAll("_", "").replace(/^0b([-+])(?=[01]+$)/, "$10b")) ?? [];
   const whole = /^0[box][\da-f]+$/i.exec(digits.replace(/^0(?=[0-7]+$)/, "0o"))?.[0];
   const decimal = /^(\.\d+|\d+(\.\d*)?)(e[-+]?\d+)?$/i.exec(digits)?.[0];
   const amount = Number(Number(whole) < 2 ** (sign === "" ? 64 : 63) ? whole : decimal);

@@ -77,7 +77,7 @@ const joined = (parts: readonly string[], maxLength: number): fc.Arbitrary<strin
   fc.string({ unit: fc.constantFrom(...parts), minLength: 1, maxLength });
 
 test("each known spelling of a scalar", () => {
-  agree(pod(`values:\n${[...WORDS, ...NUMBERS, ...TAGGED, ""].map((one) => `- ${one}`).join("\n")}`));
+  agree(pod(`values:\n${[...WORDS, ...NUMBERS, ...TAGGED, "0b+1", "0b-1", "-0b-1", ""].map((one) => `- ${one}`).join("\n")}`));
   agree(pod("keys: {yes: a, 0440: b, 1.50: c, 2001-01-01: d, __proto__: e}"));
 });
 
