@@ -158,13 +158,6 @@ export const SPECIAL_CASES: readonly SpecialCase[] = [
     newClaims: 2,
   },
   {
-    name: "a claim that has no data",
-    cell: { ...ONE_POD, storage: "claim" },
-    server: { volumeMounts: [{ name: "data", mountPath: "/srv/elsewhere" }] },
-    derived: { auth: "none", "empty-dir": "data" },
-    newClaims: 0,
-  },
-  {
     name: "a server beside a stand-in for an exporter",
     cell: ONE_POD,
     server: { name: "sessions" },

@@ -6,7 +6,7 @@ import { asObject, at, field, type JsonObject, named, objects, stringMap } from 
 import { dataVolumeOf } from "./data-volume.ts";
 import type { Patch } from "./patch.ts";
 import { SHARED_SOURCES } from "./plain-server.ts";
-import { type PodTemplate, readTemplate } from "./template-reader.ts";
+import { claimNameOf, type PodTemplate, readTemplate, unusedClaimsOf } from "./template-reader.ts";
 import type { InjectContext, PodView } from "./view.ts";
 
 /** A quick check that spares most pods the search for their data volume. */
@@ -39,7 +39,10 @@ function originalOfWorkload(workload: JsonObject): string | undefined {
   // The template may still have an `empty-dir` that this update removes.
   const { [ANNOTATION.emptyDir]: _, ...annotations } = merged("annotations");
   const metadata = { annotations, labels: merged("labels") };
-  return replaceableVolume(readTemplate({ metadata, spec: at(template, "spec") }))?.original;
+  const read = readTemplate({ metadata, spec: at(template, "spec") });
+  // An adoption also needs the access modes of a claim without Redis data (keepOtherClaims in workload/adoption.ts).
+  const [other] = read.isInGroup ? unusedClaimsOf(read) : [];
+  return replaceableVolume(read)?.original ?? (other === undefined ? undefined : claimNameOf(read, other));
 }
 
 function originalOfPod(pod: JsonObject): string | undefined {

@@ -164,11 +164,12 @@ export function unusedClaimsOf(template: PodTemplate): string[] {
     .flatMap((one) => objects(field(one, "volumeMounts")))
     .filter(({ object }) => !idle.includes(object));
   const used = new Set(usedMounts.map(({ object }) => field(object, "name")));
-  const isClaim = (name: string): boolean =>
-    field(named(at(template.json, "spec", "volumes"), name)?.object, "persistentVolumeClaim") !== undefined;
   const names = new Set(idle.flatMap((mount) => asString(field(mount, "name")) ?? []));
-  return [...names].filter((name) => !used.has(name) && isClaim(name));
+  return [...names].filter((name) => !used.has(name) && claimNameOf(template, name) !== undefined);
 }
+
+export const claimNameOf = ({ json }: PodTemplate, volume: string): string | undefined =>
+  asString(at(named(at(json, "spec", "volumes"), volume)?.object, "persistentVolumeClaim", "claimName"));
 
 /** For a StatefulSet: where the server mounts a volume of `volumeClaimTemplates`, if it certainly keeps its data on none. */
 export function unusedClaimTemplateOf(template: PodTemplate): string | undefined {

@@ -28,6 +28,8 @@ export type AdoptionObstacle =
   /** several pods have data of their own */
   | { readonly kind: "several" }
   | SharedFolder
+  /** the pods would all mount PVCs that have no Redis data, and that only one node can mount */
+  | { readonly kind: "other-claims"; readonly volumes: readonly string[] }
   /** the password is in no Secret that the pod names */
   | { readonly kind: "password" }
   /** a file may set a password, and no copy would find that out */
@@ -107,6 +109,12 @@ function problemOf(obstacle: AdoptionObstacle): string {
       return "spec.replicas: each running pod has its own data, and a group has one master. Scaling to 1 keeps the data of one pod only";
     case "shared":
       return `${sharedProblem(obstacle)}${REMEDIES[obstacle.remedy]}`;
+    case "other-claims":
+      return (
+        `spec.template: pods on several nodes cannot share the PVC of volume "${obstacle.volumes.join()}", which has no Redis data, unless it is ReadWriteMany. ` +
+        `With ${ANNOTATION.emptyDir} the PVC keeps its files but is no longer mounted, and what is written to that folder ends with the pod. ` +
+        "So first move a job that writes there, for example to redis-ha backup"
+      );
     case "password":
       return (
         `${ANNOTATION.auth} is missing: a new password would lock out all clients. ` +
@@ -142,6 +150,7 @@ function commandsFor(
   for (const obstacle of obstacles) {
     if (obstacle.kind === "several") steps.push(ADVICE.scale(workload, 1), ADVICE.watchScaleDown(workload, 1));
     if (obstacle.kind === "shared") applyRemedy(annotations, obstacle);
+    if (obstacle.kind === "other-claims") addEmptyDirs(annotations, obstacle.volumes);
     if (obstacle.kind === "shared-password") annotations[ANNOTATION.auth] = obstacle.auth;
     if (obstacle.kind === "tls") {
       const secret = obstacle.secret ?? `${workload.name}-tls`;
@@ -169,8 +178,11 @@ function applyRemedy(annotations: Record<string, string>, { volumes, way, remedy
   annotations[ANNOTATION.replicas] ??= "3";
   delete annotations[ANNOTATION.adoption];
   if (way.kind === "open") Object.assign(annotations, way.derived, way.suggested);
-  else
-    annotations[ANNOTATION.emptyDir] = [...new Set([...(annotations[ANNOTATION.emptyDir]?.split(",") ?? []), ...volumes])].join();
+  else addEmptyDirs(annotations, volumes);
+}
+
+function addEmptyDirs(annotations: Record<string, string>, volumes: readonly string[]): void {
+  annotations[ANNOTATION.emptyDir] = [...new Set([...(annotations[ANNOTATION.emptyDir]?.split(",") ?? []), ...volumes])].join();
 }
 
 /** The settings of redis-ha in the refused change, without spaces, which no setting needs. */

@@ -8,7 +8,7 @@ import { authOf, hasReading, needsNamedSecret, passwordOf } from "../pod/known-p
 import type { ServerInPod } from "../pod/password-source.ts";
 import { mayHidePassword, serverPortOf, startText } from "../pod/plain-server.ts";
 import { certificateSecretOf, plainTlsOf } from "../pod/plain-tls.ts";
-import { serverIn, unusedClaimsOf, withAnnotations } from "../pod/template-reader.ts";
+import { claimNameOf, serverIn, unusedClaimsOf, withAnnotations } from "../pod/template-reader.ts";
 import type { InjectContext } from "../pod/view.ts";
 import { type AdoptionRecord, isEmptyRecord } from "./adoption-record.ts";
 import { type AdoptionObstacle, adoptionRefusal, sharedFolderOf } from "./adoption-refusal.ts";
@@ -62,9 +62,17 @@ export function planAdoption(old: WorkloadFacts | undefined, workload: WorkloadF
   return {
     ...step,
     settings: followed.settings,
-    warnings: [...step.warnings, ...followed.warnings],
+    warnings: [...step.warnings, ...followed.warnings, ...unaskedEmptyDir(followed.settings)],
     errors: [...step.errors, ...followed.errors],
   };
+}
+
+/** Release 0.7.0 and earlier ones derived this setting without asking. */
+function unaskedEmptyDir({ [ANNOTATION.emptyDir]: volumes }: StringMap): string[] {
+  if (volumes === undefined) return [];
+  return [
+    `the pods have an emptyDir in place of the PVC of volume "${volumes}". To confirm that, set ${ANNOTATION.emptyDir}=${volumes}`,
+  ];
 }
 
 function nextStep(change: WorkloadChange, old: WorkloadFacts, context: InjectContext): Adoption {
@@ -111,7 +119,9 @@ function beginAdoption(asked: WorkloadChange, old: WorkloadFacts, { namespace, c
   const pods = row.addsPod && way === "copy" ? old.replicas + 1 : old.replicas;
 
   const beginning: Beginning = { ...change, running, server, row, way, pods, forbidden };
-  const contributions = [chooseWay, keepPassword, keepTls, keepPort, describeEffects].map((rule) => rule(beginning));
+  const contributions = [chooseWay, keepOtherClaims, keepPassword, keepTls, keepPort, describeEffects].map((rule) =>
+    rule(beginning),
+  );
   const obstacles = contributions.flatMap((one) => one.obstacles ?? []);
   if (obstacles.length > 0) return { ...NO_ADOPTION, errors: adoptionRefusal(asked, namespace, obstacles) };
 
@@ -128,14 +138,10 @@ function beginAdoption(asked: WorkloadChange, old: WorkloadFacts, { namespace, c
 
 /** The settings that keep the new pods from sharing a volume. A user who asks for a restart wants the server to stay on it. */
 function deriveVolumes(change: WorkloadChange): StringMap {
-  const { workload, template, settings, storage, oldReplicas } = change;
-  const unused = workload.hasClaimTemplates ? [] : unusedClaimsOf(template);
+  const { settings, storage, oldReplicas } = change;
   const needsClaims = storage.shared.length > 0 && oldReplicas === 1 && settings.adoption !== "restart";
   const way = needsClaims ? claimWayOf(change) : undefined;
-  return {
-    ...(unused.length > 0 && { [ANNOTATION.emptyDir]: unused.join() }),
-    ...(way?.kind === "open" && way.causes.length === 0 && way.derived),
-  };
+  return way?.kind === "open" && way.causes.length === 0 ? way.derived : {};
 }
 
 /** Plans a change during the roll-out. `helm upgrade` or a GitOps tool must not take away the pod that copies the data. */
@@ -167,6 +173,15 @@ function chooseWay(beginning: Beginning): Contribution {
   const beginsAlone = workload.kind === "Deployment" && pods === 1 && settings.role === "auto";
   if (beginsAlone && (settings.minReplicasToWrite ?? 0) > 0) obstacles.push({ kind: "needs-replica" });
   return { settings: { [ANNOTATION.adoption]: way }, obstacles };
+}
+
+/** Somebody may use a claim that the server does not, as with `kubectl exec`. So only the user can give it up. */
+function keepOtherClaims(beginning: Beginning): Contribution {
+  const { template, storage, claims, way } = beginning;
+  if (way !== "copy" && requestedReplicas(beginning) <= 1) return {};
+  const isForOneNode = (volume: string): boolean => claims?.readWriteMany?.includes(claimNameOf(template, volume) ?? "") !== true;
+  const volumes = unusedClaimsOf(template).filter((volume) => storage.claimsBesideData.includes(volume) && isForOneNode(volume));
+  return volumes.length === 0 ? {} : { obstacles: [{ kind: "other-claims", volumes }] };
 }
 
 /** Keeps the password that the clients have, unless the user has chosen one. */

@@ -30,25 +30,42 @@ function maxmemoryWithRoom(limit: number, dataBytes: number): number {
   return Math.min(fitsTwice, 0.75 * dataBytes);
 }
 
+/** The limit with which a server has room for a full sync, and the command that sets it, if its pod can be resized in place. */
+function higherLimit(
+  { group }: GroupFacts,
+  { server, pod, usage }: Source,
+  successor?: NamedPod,
+): { inManifest: string; raise: string | undefined } {
+  // Room for the data twice, and for the writes during the sync.
+  const bytes = Math.ceil(Math.max(2.5 * usage.bytes, 1.5 * (pod.memoryLimit ?? 0)) / (64 * MIB)) * 64 * MIB;
+  const own = resizeCommand(group.namespace, { ...pod, name: server.name }, bytes);
+  const next =
+    successor !== undefined && (successor.memoryLimit ?? bytes) < bytes && resizeCommand(group.namespace, successor, bytes);
+  return {
+    inManifest: `When all pods have the data, set resources.limits.memory to ${bytes / MIB}Mi in your manifest`,
+    raise: own && `To raise it now, run: ${next ? `${next} && ${own}` : own}`,
+  };
+}
+
+/** For a plain Redis without a file. Quiet writers are no help here, because they can begin at any time. */
+export function toMakeRoomForFork(facts: GroupFacts, source: Source, successor?: NamedPod): string {
+  const { inManifest, raise } = higherLimit(facts, source, successor);
+  const otherwise = `docs/adoption.md, "A server that never saves"`;
+  if (raise === undefined) return `its limit cannot be raised in place, so choose another way in ${otherwise}`;
+  return `raise the limit without a restart (Kubernetes 1.33 or newer; else see ${otherwise}). ${inManifest}. ${raise}`;
+}
+
 /** @param successor the pod that will be the master after this sync, and will need the same room for the next ones */
 export function toMakeRoom(facts: GroupFacts, source: Source, successor?: NamedPod): string {
   const { server, pod, usage } = source;
-  // Room for the data twice, and for the writes during the sync.
-  const bytes = Math.ceil(Math.max(2.5 * usage.bytes, 1.5 * (pod.memoryLimit ?? 0)) / (64 * MIB)) * 64 * MIB;
-  const inManifest = `When all pods have the data, set resources.limits.memory to ${bytes / MIB}Mi in your manifest`;
+  const { inManifest, raise } = higherLimit(facts, source, successor);
   if (evicts(source) && pod.memoryLimit !== undefined) {
     const advised = serverOf(facts, server.name);
     if (hasGaps(source)) return ADVICE.defragment(advised).text;
     return `evict keys. ${inManifest}. ${ADVICE.lowerMaxmemory(advised, maxmemoryWithRoom(pod.memoryLimit, usage.dataBytes)).text}`;
   }
-  const { namespace } = facts.group;
-  const own = resizeCommand(namespace, { ...pod, name: server.name }, bytes);
-  if (own === undefined) return `${STOP_WRITERS}. ${inManifest}`;
-  const next = successor !== undefined && (successor.memoryLimit ?? bytes) < bytes && resizeCommand(namespace, successor, bytes);
-  return (
-    `raise the limit without a restart (Kubernetes 1.33 or newer), or ${STOP_WRITERS}. ${inManifest}. ` +
-    `To raise it now, run: ${next ? `${next} && ${own}` : own}`
-  );
+  if (raise === undefined) return `${STOP_WRITERS}. ${inManifest}`;
+  return `raise the limit without a restart (Kubernetes 1.33 or newer), or ${STOP_WRITERS}. ${inManifest}. ${raise}`;
 }
 
 /** Returns undefined if the memory allows no larger limit. */

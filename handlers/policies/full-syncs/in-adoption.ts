@@ -11,10 +11,10 @@ import { MIB, mebibytes } from "../../../model/status/pod-remarks.ts";
 import { COPIES } from "../../../model/timing.ts";
 import { adopter, comparedOutsider } from "../adoption/server-pair.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
-import { resizeCommand } from "./advice.ts";
+import { resizeCommand, toMakeRoomForFork } from "./advice.ts";
 import { resizeBacklog } from "./buffers.ts";
 import { recorded, tuningOf } from "./record-tuning.ts";
-import { freeBytes, mayFill } from "./room.ts";
+import { freeBytes, mayFill, mayLoseAllInFork } from "./room.ts";
 import { memberSource, observe, type Source, sourceOf } from "./source.ts";
 import { isPaused, lackOfRoom, postpone, supervise } from "./supervise.ts";
 
@@ -44,14 +44,18 @@ export function withinMemory(context: Context, outsider: OutsiderFact, plain: Re
   const supervised = supervise(request, observed);
   const isWaiting = isPaused(request, supervised.history);
   const syncS = Math.min(COPIES.firstReportS, Math.max(1, source.usage.dataBytes / COPIES.slowBytesPerS));
-  const mustBegin = isWanted && !isWaiting && !followers.some(({ redis }) => redis.syncing);
+  const isSyncing = followers.some(({ redis }) => redis.syncing);
+  const mustBegin = isWanted && !isWaiting && !isSyncing;
   const lacksRoom = mustBegin && mayFill(syncS, source, observed);
   const history = lacksRoom ? postpone(request, observed, lackOfRoom(request, observed), 0) : supervised.history;
   const target = successor && !successor.redis.loading ? memberSource(successor, tuning) : undefined;
   const backlogs = [source, ...(target === undefined ? [] : [target])].flatMap((one) => resizeBacklog(one, source, history));
   const tuned = recorded(context, tuning, [...backlogs, ...supervised.actions]);
   const step = ((): Step => {
-    const why = isWaiting || lacksRoom ? history.postponed?.message : mustBegin && tooSmall(facts, source, successor);
+    // The keys of a pod that is being deleted end with it anyway.
+    const mayBeKilled = isWanted && !isSyncing && !outsider.terminating && mayLoseAllInFork(source);
+    const postponed = isWaiting || lacksRoom ? history.postponed?.message : mustBegin && tooSmall(facts, source, successor);
+    const why = mayBeKilled ? noRoomForFork(facts, source, successor) : postponed;
     if (why) return blocked(facts, `${outsider.pod} keeps serving, because ${why}`, followers);
     const isMeasured = history.rates.length >= COPIES.samples.least || freeBytes(source) >= source.usage.bytes;
     if (mustBegin && followers.length === 0 && !isMeasured)
@@ -80,6 +84,14 @@ function blocked(facts: GroupFacts, message: string, followers: readonly RedisMe
     stop: true,
   };
 }
+
+/** The message has no changing number, because each new text would be another Event. */
+const noRoomForFork = (facts: GroupFacts, source: Source, successor: RedisMember): string =>
+  withHelp(
+    `it saves no file, and uses over half of its memory limit of ${mebibytes(source.pod.memoryLimit ?? 0)}. ` +
+      "During a full sync each page that clients change exists twice, so a burst of writes could get it killed (OOMKilled) with all keys",
+    toMakeRoomForFork(facts, source, successor.member.pod),
+  );
 
 /** Says so if this update has lowered the memory limit below the data. */
 function tooSmall({ group }: GroupFacts, source: Source, { member: { pod } }: RedisMember): string | undefined {

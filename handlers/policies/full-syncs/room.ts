@@ -26,6 +26,16 @@ export function isNearLimit(source: Source, { growthBytes }: SourceHistory): boo
 
 // Only an adoption uses the estimates below, because there the only copy of the data is at stake.
 
+/**
+ * Whether a fork could get a server killed whose keys exist nowhere else, whatever its writes have been so far. A server
+ * that saves forks anyway, and one that may evict every key is a cache.
+ */
+export const mayLoseAllInFork = (source: Source): boolean =>
+  !source.redis.saves &&
+  source.redis.keys > 0 &&
+  !source.usage.policy.startsWith("allkeys-") &&
+  freeBytes(source) < source.usage.bytes;
+
 /** Until a fork shows better. One write to a full cache also evicts keys, and touches the table of expiry times. */
 const COW_PER_CHANGE = 64 * 1024;
 /** A measured cost counts this many times, because the writes may change. */

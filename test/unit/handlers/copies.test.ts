@@ -149,6 +149,25 @@ test("an adoption without room orders no copy, and goes on when the limit has ri
   expect(rounds.run(1, ADOPTION, { ...TIGHT, limit: 128 }).actions).toEqual(["copy from f to a"]);
 });
 
+const NEVER_SAVES: Situation = { ...ADOPTION, outside: { f: "master 0 keys=100 no-report never-saves" } };
+const QUIET: Sender = { limit: 64, used: 40, policy: "noeviction" };
+
+test("a quiet server without a file is not forked without room for its data twice", () => {
+  const rounds = new Rounds();
+  for (let round = 0; round < 10; round += 1) expect(rounds.run(1, NEVER_SAVES, QUIET).actions).toEqual([]);
+  expect(rounds.said).toMatch(/^AdoptionBlocked: f keeps serving, because it saves no file.*patch pod f --subresource=resize/);
+  expect(rounds.said).not.toContain("stop the writers");
+  expect(rounds.run(1, NEVER_SAVES, { ...QUIET, limit: 128 }).actions).toEqual(["copy from f to a"]);
+});
+
+test.for<[string, Sender, number]>([
+  ["a cache, however full", { ...QUIET, used: 58, policy: "allkeys-lru" }, 4],
+  ["below half of its limit", { ...QUIET, used: 30 }, 1],
+  ["without a limit", { used: 20_000, policy: "noeviction" }, 1],
+])("a server without a file is copied if it is %s", ([, sender, rounds]) => {
+  expect(new Rounds().run(rounds, NEVER_SAVES, sender).actions).toEqual(["copy from f to a"]);
+});
+
 test("an adoption whose fork nears the limit is aborted, and each next try waits twice as long", () => {
   const sender = { limit: 4096, used: 3000, changesPerS: 2000 };
   const forked = (cow: number): Sender => ({ ...sender, fork: { seconds: 20, cowBytes: cow * MIB, cowAgeS: 0 } });

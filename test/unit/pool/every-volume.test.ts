@@ -275,10 +275,45 @@ describe("a Deployment on a hostPath", () => {
 });
 
 describe("a claim beside the data folder", () => {
-  const one = special("has no data");
+  const one = {
+    cell: { ...MEMORY, storage: "claim" },
+    server: { volumeMounts: [{ name: "data", mountPath: "/srv/elsewhere" }] },
+  } as SpecialCase;
 
-  test("is mounted again as soon as the server writes there", () => {
-    const group = settled(annotate(settled(fileOf(one)), THREE, cluster(ORIGINAL)).stored, 3);
+  test("becomes an emptyDir only by the command that the refusal prints", () => {
+    const refused = annotate(settled(fileOf(one)), THREE, cluster(ORIGINAL));
+    expect(refused.errors).toEqual([expect.stringContaining("what is written to that folder ends with the pod")]);
+    const { errors, stored } = annotate(settled(fileOf(one)), firstCommand(refused), cluster(ORIGINAL));
+    expect([errors, ofPods(stored)["empty-dir"], claimsOf(podOf(stored, "a"))]).toEqual([[], "data", []]);
+  });
+
+  test.for<[string, string, Claims]>([
+    ["it is ReadWriteMany", THREE, (original) => ({ ...cluster(ORIGINAL)(original), readWriteMany: ["cache"] })],
+    ["one pod restarts on it", `${GROUP} redis-ha.io/adoption=restart`, cluster(ORIGINAL)],
+  ])("stays mounted if %s", ([, command, claims]) => {
+    const { errors, stored } = annotate(settled(fileOf(one)), command, claims);
+    expect([errors, claimsOf(podOf(stored, "a"))]).toEqual([[], ["cache"]]);
+  });
+
+  /** As release 0.7.0 has adopted it. */
+  function withDerivedEmptyDir(): JsonObject {
+    const asked = annotate(settled(fileOf(one)), `${THREE} ${ANNOTATION.emptyDir}=data`, cluster(ORIGINAL)).stored;
+    const { [ANNOTATION.emptyDir]: _, ...annotations } = stringMap(at(asked, "metadata", "annotations"));
+    const record = JSON.parse(annotations["redis-ha.io/adopted"] ?? "");
+    record.settings[ANNOTATION.emptyDir] = "data";
+    const metadata = { name: "cache", annotations: { ...annotations, "redis-ha.io/adopted": JSON.stringify(record) } };
+    return settled({ ...asked, metadata }, 3);
+  }
+
+  test("that an earlier release has given up is named until the user confirms it", () => {
+    const group = withDerivedEmptyDir();
+    const { errors, warnings, stored } = update(group, group, cluster(ORIGINAL));
+    expect([errors, ofPods(stored)["empty-dir"], warnings]).toEqual([[], "data", [expect.stringContaining("To confirm that")]]);
+    expect(annotate(group, `${ANNOTATION.emptyDir}=data`, cluster(ORIGINAL)).warnings).toEqual([]);
+  });
+
+  test("that an earlier release has given up is mounted again as soon as the server writes there", () => {
+    const group = withDerivedEmptyDir();
     const { spec } = fileOf({ ...one, server: { ...one.server, args: ["--dir", "/srv/elsewhere"] } });
     const { errors, stored } = update(group, { ...group, spec }, cluster(ORIGINAL));
     expect([errors, ofPods(stored)["empty-dir"]]).toEqual([[], undefined]);
