@@ -281,7 +281,7 @@ export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(
     }
     const goOn = ADVICE.returnToNewerData({ namespace, kind: "deployment", name: deployment }, cluster);
     const message =
-      `Deployment ${deployment} runs without redis-ha on the PVC ${original}, but ${record.current[0]} has newer data, so the Service leads nowhere. ` +
+      `Deployment ${deployment} runs without redis-ha on the PVC ${original}, but ${record.current[0]} has newer data, so Service ${service.metadata?.name} leads nowhere. ` +
       `${goOn.text} ; ${ADVICE.giveUpNewerData(namespace, record.current).text}`;
     withhold(service, REASON.ClaimUnavailable, message);
     return false;

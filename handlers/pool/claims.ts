@@ -30,11 +30,14 @@ const NO_PROVISIONER = "kubernetes.io/no-provisioner";
 
 export async function readPool(kube: Kube, namespace: string, original: string, options: RequestOptions = {}): Promise<Pool> {
   const found: PersistentVolumeClaim[] = [];
+  const readWriteMany: string[] = [];
   const visit = (claim: PersistentVolumeClaim): void => {
-    if (originalOf(claim.metadata?.name ?? "") === original) found.push(claim);
+    const name = claim.metadata?.name ?? "";
+    if (originalOf(name) === original) found.push(claim);
+    if (claim.spec?.accessModes?.includes("ReadWriteMany") === true) readWriteMany.push(name);
   };
   for await (const _ of pagesOf(kube, PATH.persistentVolumeClaims(namespace), PAGE, options, visit));
-  return poolOf(original, found);
+  return { ...poolOf(original, found), readWriteMany };
 }
 
 /** Adds the storage classes if a first sibling needs one. With rights in single namespaces only, they stay unknown. */

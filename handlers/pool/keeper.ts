@@ -10,7 +10,6 @@ import { ANNOTATION, POOL, SCALE_ROLE } from "../../model/names.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
 import { short } from "../../model/text/short.ts";
 import { MAX_CLAIMS, siblingsOf } from "../../model/volumes/pool.ts";
-import type { ClaimSettings } from "../../model/volumes/sibling-spec.ts";
 import type { Nodes } from "../../model/workloads/nodes.ts";
 import { messageOf } from "../act/context.ts";
 import { requestEviction } from "../act/evict.ts";
@@ -20,7 +19,7 @@ import { type Allocation, allocate } from "./allocate.ts";
 import { readPool, readVolumes, writeRecord } from "./claims.ts";
 import { awaitedInLostZone, ZONE_WAIT_MS } from "./lost-nodes.ts";
 import { noClaimMessage, poolObstacleOf } from "./obstacles.ts";
-import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings } from "./siblings.ts";
+import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, workloadOf } from "./siblings.ts";
 import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "./state.ts";
 
 export interface KeeperOptions {
@@ -72,7 +71,7 @@ export class PoolKeeper {
         hasPlainPod,
         ...(replaced && { replaced: claimFact(replaced) }),
       };
-      const outcome = leading() ? await this.#act(state, member, claimSettingsOf(watched)) : "calm";
+      const outcome = leading() ? await this.#act(state, member, watched) : "calm";
       const isUnsettled = !isServed(state.master, watched) || state.poolPods.some(({ phase }) => phase === "waiting");
       return outcome === "calm" && isUnsettled ? "waiting" : outcome;
     } catch (error) {
@@ -120,14 +119,15 @@ export class PoolKeeper {
     return { ...calm, ...ofVolumes, poolPods, allowed, spreads: waiting.metadata?.annotations?.[ANNOTATION.spread] !== "none" };
   }
 
-  async #act(state: PoolState, member: Pod, settings: ClaimSettings): Promise<Outcome> {
+  async #act(state: PoolState, member: Pod, watched: readonly Pod[]): Promise<Outcome> {
+    const settings = claimSettingsOf(watched);
     const { kube, group, say } = this.#options;
     const [name] = allocate(state, true).create;
     const obstacle =
       poolObstacleOf(state) ?? (name && (await createSibling(this.#options, state.pool, name, settings, state.pool.record)));
     if (name !== undefined && obstacle === undefined) return "again";
     const allocation = allocate(state, false);
-    await writeRecord(kube, group.namespace, state.pool, allocation.record);
+    await writeRecord(kube, group.namespace, state.pool, { ...allocation.record, ...workloadOf(member, watched) });
     await this.#assign(allocation, awaitedInLostZone(state));
     if (allocation.evict.length > 0) return "again";
     if (allocation.lacking > 0)

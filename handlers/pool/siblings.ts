@@ -11,6 +11,7 @@ import { type Pool, type PoolRecord, poolRecordText, sizeOfClaim } from "../../m
 import { type ClaimSettings, lacksModel, siblingSize } from "../../model/volumes/sibling-spec.ts";
 import { messageOf } from "../act/context.ts";
 import { siblingFor, tooSmall } from "./claims.ts";
+import { deploymentName } from "./state.ts";
 
 export interface SiblingContext {
   readonly kube: Kube;
@@ -21,11 +22,22 @@ export interface SiblingContext {
 export const ERROR_LENGTH = 300;
 const NO_DEFAULT_CLASS = `the cluster has no default storage class. Name a class in the workload's annotation ${ANNOTATION.claimClass}`;
 
+const MAX_SETTINGS_LENGTH = 1000;
+
 /** The newest pod has the settings that the user has chosen last. */
-export function claimSettingsOf(pods: readonly Pod[]): ClaimSettings {
+function newestAnnotations(pods: readonly Pod[]): Readonly<Record<string, string>> {
   const createdAt = ({ metadata }: Pod): number => new Date(metadata?.creationTimestamp ?? 0).getTime();
-  const [newest] = pods.toSorted((one, other) => createdAt(other) - createdAt(one));
-  return parseSettings(newest?.metadata?.annotations ?? {}).settings;
+  return pods.toSorted((one, other) => createdAt(other) - createdAt(one))[0]?.metadata?.annotations ?? {};
+}
+
+export const claimSettingsOf = (pods: readonly Pod[]): ClaimSettings => parseSettings(newestAnnotations(pods)).settings;
+
+/** What a person needs to make the Deployment of this pod again after its deletion, also the settings that an adoption derived. */
+export function workloadOf(member: Pod, pods: readonly Pod[]): Pick<PoolRecord, "deployment" | "annotations"> {
+  const deployment = deploymentName(member);
+  const given = newestAnnotations(pods.filter((pod) => deploymentName(pod) === deployment));
+  const words = Object.values(ANNOTATION).flatMap((key) => (given[key] === undefined ? [] : [`${key}=${given[key]}`]));
+  return { deployment, annotations: short(words.join(" "), MAX_SETTINGS_LENGTH) };
 }
 
 /**

@@ -19,6 +19,9 @@ export interface PoolRecord {
   readonly zoneLostAt?: Readonly<Record<string, number>>;
   /** the claims that lead to the folder of another claim, so that deleting their volume may delete that folder */
   readonly sharingFolder?: readonly string[];
+  /** the name of the Deployment, and its settings as `KEY=VALUE …`. Only manifests/base/outdated-volume-policy.yaml reads them */
+  readonly deployment?: string;
+  readonly annotations?: string;
 }
 
 export interface Attachment {
@@ -33,6 +36,8 @@ export interface Pool {
   /** the claims that exist, by name: the original, and then its siblings by number */
   readonly claims: ReadonlyMap<string, PersistentVolumeClaim>;
   readonly record: PoolRecord;
+  /** the claims of the namespace that pods on several nodes can mount at once */
+  readonly readWriteMany?: readonly string[];
   /** the storage classes that provision volumes. Read only by the webhook, and only if no claim shows which class to use */
   readonly classes?: { readonly names: readonly string[]; readonly hasDefault: boolean } | undefined;
 }
@@ -106,7 +111,7 @@ function areAllRestored(storedUids: unknown, claims: Pool["claims"]): boolean {
 
 export const poolRecordText = (
   { original, claims, record }: Pool,
-  { current, used, offer, attached, zoneLostAt, sharingFolder }: PoolRecord,
+  { current, used, offer, attached, zoneLostAt, sharingFolder, deployment, annotations }: PoolRecord,
 ): string =>
   JSON.stringify({
     current,
@@ -118,6 +123,8 @@ export const poolRecordText = (
     uid: claims.get(original)?.metadata?.uid,
     siblingUids: byClaim(siblingsOf({ claims }), (name) => claims.get(name)?.metadata?.uid),
     replaced: current.includes(original) ? undefined : record.replaced,
+    deployment,
+    annotations,
   });
 
 /** The valid entries of a stored map by claim. */
