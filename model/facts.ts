@@ -13,6 +13,7 @@ import type { Unread } from "./lookup.ts";
 import type { BootReport } from "./servers/boot-report.ts";
 import type { CopyLoad, ServerMemory, Tuning } from "./servers/full-syncs.ts";
 import type { GuardReport } from "./servers/guard.ts";
+import type { KeptFiles } from "./servers/kept-files.ts";
 import type { GroupSettings } from "./settings/settings.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
 import type { FailedWrite, Rehearsal } from "./status/failed-writes.ts";
@@ -111,6 +112,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly mayEnd?: boolean;
   /** name of the PersistentVolumeClaim that the Redis container mounts; the first one if there are several */
   readonly volume: string | undefined;
+  /** the Redis container mounts no volume that it could save to, so its files end with it */
+  readonly hasNoVolumes?: boolean;
   readonly settings: GroupSettings;
   /** the errors that `parseSettings` found in the annotations */
   readonly settingErrors: readonly string[];
@@ -201,6 +204,7 @@ export interface RedisUp {
   readonly report: BootReport | undefined;
   /** absent: the pod has no guard, or one that has not reported */
   readonly guard?: GuardReport;
+  readonly keptFiles?: KeptFiles;
   /**
    * The time since the link to the master went down. It is 0 while the link is up. It is MAX_SAFE_INTEGER if the link
    * has never been up since Redis started.
@@ -381,6 +385,8 @@ export interface ClaimFact {
   readonly hasDataSource?: true;
   /** it has no volume yet, and does not select one */
   readonly isUnbound?: true;
+  /** it is being deleted, and stays only while a pod names it */
+  readonly isDeleted?: true;
 }
 
 /**

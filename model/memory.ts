@@ -23,8 +23,13 @@ export interface Memory extends CausesMemory, CopiesMemory {
         readonly address: Address;
         readonly epoch: number;
         readonly replid: string;
+        readonly runId?: string;
         /** its replication offset at `seenAt` */
         readonly offset?: number;
+        /** no write of a client that it had taken by then lies beyond this offset */
+        readonly writesEndAt?: number;
+        /** absent: it had no complete append-only file that outlasts its container */
+        readonly appendfsync?: string | undefined;
         readonly seenAt: number;
         /** when the master before it was lost; absent: this process saw no master before it */
         readonly changeBeganAt?: number | undefined;
@@ -36,6 +41,13 @@ export interface Memory extends CausesMemory, CopiesMemory {
     | undefined;
   /** since when there is no confirmed master; undefined while there is one */
   readonly lostAt: number | undefined;
+  /**
+   * Set only while there is no confirmed master (policies/failover/await-restart.ts).
+   * - "copied": a replica has the lost master's writes, or that master had no append-only file.
+   * - "ahead": its append-only file may have more than any replica.
+   * - "awaited": so the group waits for its restart.
+   */
+  readonly lostFile?: "copied" | "ahead" | "awaited" | undefined;
   /** since when every round has had a confirmed master; absent: the last round had none */
   readonly confirmedSince?: number | undefined;
   /**

@@ -66,6 +66,8 @@ export interface PromoteAction {
   readonly sentinels: readonly MemberFact[];
   /** if true, all sentinels learn the new master at once by SENTINEL REMOVE and MONITOR, not by a hello message */
   readonly byMonitor?: boolean;
+  /** the master whose process has ended, and how far its writes are known to have reached */
+  readonly dead?: { readonly pod: string; readonly replid: string; readonly writesEndAt: number };
   /** the outcome of the restore that this promotion ends; it is written with the selector */
   readonly ends?: Restoration;
   /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */

@@ -117,6 +117,8 @@ export const REASON = {
   MasterResumed: "MasterResumed",
   StaleMasterFenced: "StaleMasterFenced",
   WritesLost: "WritesLost",
+  FilesKept: "FilesKept",
+  FilesDropped: "FilesDropped",
   // attach
   ReplicaAttached: "ReplicaAttached",
   ReplicaConfigured: "ReplicaConfigured",
@@ -283,6 +285,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.WritesWithoutCopy,
   REASON.StaleMasterFenced,
   REASON.WritesLost,
+  REASON.FilesDropped,
   REASON.PodNotReplaced,
   REASON.ScaledDown,
   REASON.ForeignServerConverted,

@@ -87,6 +87,9 @@ find_origins() {
   [ $volume_clock_lead -gt 0 ] || volume_clock_lead=0
   [ ! -s "$rdb" ] || rdb_origin=$(file_origin "$rdb" && line "$origin:$placed_at") || exit 1
   [ "$in_aof" != data ] || aof_origin=$(aof_parts_origin && line "$origin:$placed_at") || exit 1
+  read_stop_note
+  if [ "${rdb_origin%:*}" != copied ] && [ -s "$rdb" ] && went_back rdb "$rdb_at_stop"; then rdb_origin=copied:$folder_changed; fi
+  if [ "${aof_origin%:*}" != copied ] && [ "$in_aof" = data ] && went_back aof "$aof_at_stop"; then aof_origin=copied:$folder_changed; fi
 }
 
 # A backup is older than the file of the other kind that lies beside it. A plain Redis loads it all the same.
@@ -109,9 +112,10 @@ has_times_of_copy() (
 )
 
 # Sets `data_origin` to `WORD:PLACED_AT:WRITTEN_AT` of the data that the server will load. It is empty if there is none.
-# Sets `copy_times` to a field of the boot report if has_times_of_copy is true.
+# Sets `copy_times` to a field of the boot report if has_times_of_copy is true, and `final_field` if the data has the last
+# write of a master (stop-note.sh).
 note_origin() {
-  data_origin='' copy_times=''
+  data_origin='' copy_times='' final_field=''
   has_claims || return 0
   case $newest in
   rdb) data_origin=$rdb_origin:$rdb_time ;;
@@ -125,8 +129,9 @@ note_origin() {
     ;;
   *) if has_times_of_copy; then copy_times=copy-times=yes; fi ;;
   esac
+  case ${data_origin%%:*}:$stop_position in copied:* | *: | *:-) ;; *) final_field=final=$stop_position ;; esac
   # Only the watcher removes the note, and it needs redis-cli. A full disk must not stop the start.
   [ -z "$HA_CLI" ] || (umask "$mask" && printf '%s\n' "$data_origin" "$copy_times" >"$(origin_note)") 2>/dev/null || true
 }
 
-forget_origin() { ! has_claims || rm -f "$(origin_note)" 2>/dev/null || true; }
+forget_origin() { ! has_claims || rm -f "$(origin_note)" "$(stop_note)" 2>/dev/null || true; }

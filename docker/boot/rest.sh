@@ -3,6 +3,8 @@
 
 # How often the watcher of a server that has a master looks for a change.
 HA_ROUND_S=10
+# With a volume, it must soon notice a promotion and each new data file of a master (kept-files.sh).
+HA_VOLUME_ROUND_S=2
 # A script does its work this often in any case. That covers a value which was another one only while the script read it.
 HA_LONGEST_REST_S=3600
 # With TLS the watcher also has work that only the clock causes: it stops trusting a former CA (tls.sh).
@@ -18,13 +20,16 @@ questions_to() {
 
 # The watcher's sleep. It ends when something that a round reads differs from `rest_digest`.
 rest() {
-  longest_s=$HA_LONGEST_REST_S
-  set -- "$(questions_to "$HA_PORT" 'info replication' 'config get min-replicas-to-write' 'config get min-replicas-max-lag')"
+  longest_s=$HA_LONGEST_REST_S period_s=$HA_ROUND_S
+  set -- 'info replication' 'config get min-replicas-to-write' 'config get min-replicas-max-lag'
+  if has_claims; then period_s=$HA_VOLUME_ROUND_S; fi
+  if [ -d "$(masters_files)" ]; then set -- "$@" 'info persistence'; fi
+  set -- "$(questions_to "$HA_PORT" "$@")"
   [ -z "$HA_USERS" ] || set -- "$@" "$HA_USERS/users.acl"
   if [ -n "$HA_TLS" ]; then
     longest_s=$HA_LONGEST_TLS_REST_S
     set -- "$@" "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_TLS/ca.crt"
   fi
-  rest_digest=$(limited $((longest_s * 2)) "$HA_BIN/guard" rest $HA_ROUND_S $longest_s "$rest_digest" "$HA_BIN/guard-task" "$@") ||
+  rest_digest=$(limited $((longest_s * 2)) "$HA_BIN/guard" rest $period_s $longest_s "$rest_digest" "$HA_BIN/guard-task" "$@") ||
     sleep $HA_ROUND_S
 }

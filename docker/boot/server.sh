@@ -46,6 +46,12 @@
 . "$HA_BIN/hold.sh"
 # shellcheck source=standing.sh
 . "$HA_BIN/standing.sh"
+# shellcheck source=final-save.sh
+. "$HA_BIN/final-save.sh"
+# shellcheck source=stop-note.sh
+. "$HA_BIN/stop-note.sh"
+# shellcheck source=kept-files.sh
+. "$HA_BIN/kept-files.sh"
 # shellcheck source=rest.sh
 . "$HA_BIN/rest.sh"
 # shellcheck source=watch.sh
@@ -137,13 +143,14 @@ check_default_user
 check_more_users
 remove_interrupted_copy
 keep_writes_after_copy
+note_end_as_master
 if [ -e "$folder/unsettled" ]; then last_start_failed=yes; else last_start_failed=no; fi
 handle_damaged_files
 : >"$folder/unsettled"
 choose_data
 choose_copy_handling
 note_origin
-report=$(boot_report)${data_origin:+ origin=$data_origin}${copy_times:+ $copy_times}
+report=$(boot_report)${data_origin:+ origin=$data_origin}${copy_times:+ $copy_times}${final_field:+ $final_field}
 explain_overrides
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")

@@ -307,6 +307,7 @@ watch_server() {
     apply_users
     end_aof
     act_on_role
+    start_tending
     reload_certificate
     wait_for_next_round
   done
@@ -370,6 +371,7 @@ as_replica_without_master() {
 # the watcher acts only if the sentinels name a third server.
 as_disconnected_replica() {
   settled=no target_offset=
+  restore_priority
   ask
   if another_server_is_named && [ "$named" != "$1 $2" ]; then
     say "no link to $1:$2, and the sentinels name ${named% *}:${named#* } as the master of $HA_NAME"
@@ -378,6 +380,17 @@ as_disconnected_replica() {
     observation=
     say "waiting for the link to $1:$2, the master of $HA_NAME"
   fi
+}
+
+# The handlers set replica-priority to 0 while they wait for a restarting master (handlers/policies/failover/await-restart.ts).
+# That must not outlive them, or Sentinel could promote nobody. The guard has its own reasons for that value.
+restore_priority() {
+  [ "$restored" = yes ] && [ "$priority" != 0 ] && [ "$(own_setting replica-priority)" = 0 ] || return 0
+  case $(own_setting proc-title-template) in *' standing=good') ;; *' standing='*) return 0 ;; esac
+  # The handlers' end changes no reply that the guard watches, so the rounds must go on.
+  quiet_rounds=0
+  handlers_are_away && [ "$(own config set replica-priority "$priority")" = OK ] || return 0
+  log "restored replica-priority, because the handlers are away"
 }
 
 # as_syncing_replica HOST PORT: the server is in a full sync with its master at HOST PORT.
@@ -389,11 +402,13 @@ as_syncing_replica() {
 # as_connected_replica HOST PORT: the server receives the writes of its master at HOST PORT.
 as_connected_replica() {
   settle "this server follows $1:$2, the master of $HA_NAME" "$1" "$2"
+  track_files_as_replica
   protect_writes slave
 }
 
 as_master() {
   settle "this server is the master of $HA_NAME"
+  [ -e "$HA_HOME/redis/stopping" ] || track_files_as_master
   protect_writes master
 }
 

@@ -79,12 +79,13 @@ function sayLost(context: ActContext, action: FenceAction, lost: number): void {
 export const masterSince = (record: Pick<MasterRecord, "ip" | "since"> | undefined, master: Address): string | undefined =>
   record?.ip === master.ip ? record.since : undefined;
 
+export const amountText = (bytes: number): string => (bytes < 10_000 ? `${bytes} bytes` : `${Math.round(bytes / 1000)} kB`);
+
 /**
  * Returns the message about lost writes. The amount is a limit, because Sentinel's messages lie between the writes.
  * @param since when the new master got its role, if that is known
  */
 export function lostText(pod: string, bytes: number, since: string | undefined, until: Date): string {
-  const amount = bytes < 10_000 ? `${bytes} bytes` : `${Math.round(bytes / 1000)} kB`;
   const promotion = since === undefined ? "" : `, before ${since}`;
-  return `lost up to ${amount} of writes taken by ${pod} until ${until.toISOString()}. The loss began when the new master last heard from that pod${promotion}`;
+  return `lost up to ${amountText(bytes)} of writes taken by ${pod} until ${until.toISOString()}. The loss began when the new master last heard from that pod${promotion}`;
 }

@@ -6,8 +6,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
-import { hasResigned, majorityOf, memberAt, nameAt, ownRedis } from "../../model/members.ts";
+import { hasResigned, majorityOf, memberAt, nameAt, ownRedis, type RedisMember } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
+import { REASON } from "../../model/reasons.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import { isMasterRole, redisFact } from "../observe/replies.ts";
 import type { Link } from "../redis/link.ts";
@@ -27,6 +28,7 @@ import {
 } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { sentinelWasElected } from "./elected-sentinel.ts";
+import { amountText } from "./fence.ts";
 import { maySayHello } from "./hello.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { isMaster, replicationIdOf, untilAttached } from "./redis.ts";
@@ -60,7 +62,7 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
 
   const askedAt = performance.now();
   const rivals = async (): Promise<boolean> => action.votes > 0 && (await sentinelWasElected(context, action.sentinels));
-  const [chosen, rival] = await Promise.all([freshest(context, action.candidates), rivals()]);
+  const [best, rival] = await Promise.all([freshest(context, action.candidates), rivals()]);
   // If the candidates took long to answer, check again for another election.
   if (rival || (performance.now() - askedAt > CONNECTION.answerMs && (await rivals())))
     return refused("redis-ha promotes no replica, because a sentinel was elected and promotes a replica itself");
@@ -69,12 +71,14 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   // Check the Lease even after winning the votes: a newer leader may have won a later election. Also, some promotions
   // need no votes.
   if (!context.leading()) return refused(NOT_LEADING);
-  if (chosen === undefined) return failed("no replica that can be promoted answers");
+  if (best === undefined) return failed("no replica that can be promoted answers");
+  const chosen = best.member;
   const server = serverOf(context, chosen);
   const master = server.address;
   const problem = await makeMaster(server);
   if (problem !== undefined) return failed(problem);
   stopwatch.mark("promoted");
+  sayLost(context, action, best);
   // Without the Lease, leave the rest to the next leader. The other replicas may have another master by now.
   if (!context.leading()) return refused(NOT_LEADING);
 
@@ -91,6 +95,14 @@ export async function promote(context: ActContext, action: PromoteAction): Promi
   stopwatch.mark("agreed");
   if (unannounced !== undefined) return failed(`the new master ${chosen.pod.name} is not announced yet: ${unannounced}`);
   return finish(context, action, { member: chosen, replid: await replid, master, epoch, stopwatch, following, others });
+}
+
+/** The dead master's last answer is up to a round old, so the loss can be larger. */
+function sayLost(context: ActContext, { dead }: PromoteAction, { member, redis }: RedisMember): void {
+  if (dead?.replid !== redis.replid || redis.offset >= dead.writesEndAt) return;
+  const lostBytes = dead.writesEndAt - redis.offset;
+  const message = `lost ${amountText(lostBytes)} or more of writes taken by ${dead.pod}, which had not reached ${member.pod.name} when that master ended`;
+  context.say(REASON.WritesLost, message, { lostBytes });
 }
 
 /** Tells the sentinels of the new master. Returns why the Service must not move to it yet, or undefined. */
@@ -190,7 +202,7 @@ async function settle(context: ActContext, { reason, message, old, master, repli
  * Returns the candidate with the highest offset (in a tie, the first). A candidate that is already a master always
  * wins. Waits for slow candidates, because they may have the most data.
  */
-async function freshest(context: ActContext, candidates: readonly MemberFact[]): Promise<MemberFact | undefined> {
+async function freshest(context: ActContext, candidates: readonly MemberFact[]): Promise<RedisMember | undefined> {
   const read = await Promise.all(
     candidates.map(async (member) => {
       // Use INFO, because ROLE reports the offset -1 while the link to the master is down.
@@ -201,13 +213,7 @@ async function freshest(context: ActContext, candidates: readonly MemberFact[]):
   );
   const able = read.filter((one) => one !== undefined);
   const already = able.find(({ redis }) => redis.role === "master");
-  const best =
-    already ??
-    able.reduce<(typeof able)[number] | undefined>(
-      (highest, one) => (highest === undefined || one.redis.offset > highest.redis.offset ? one : highest),
-      undefined,
-    );
-  return best?.member;
+  return already ?? able.toSorted((a, b) => b.redis.offset - a.redis.offset)[0];
 }
 
 /**

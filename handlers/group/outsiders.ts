@@ -9,6 +9,7 @@ import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
 import type { GroupLinks } from "../observe/group-links.ts";
 import { mayBeOutside, outsiderCouldWin } from "../policies/adoption/adopt.ts";
+import { isHaltedForData } from "../policies/recovery/outage.ts";
 import { haveAllRestarted } from "../policies/recovery/replaced-claims.ts";
 import { mayHaveStartedOver } from "../policies/recovery/start-over.ts";
 import type { GroupNotifier } from "../shared/notifier.ts";
@@ -101,6 +102,6 @@ function wouldStartEmpty(record: MasterRecord, before: GroupFacts | undefined): 
 
 /** Whether claims may have been deleted or replaced while all servers were down. A failover does not wait for this search. */
 function claimsMatter(members: readonly MemberFact[], before: GroupFacts | undefined): boolean {
-  if (before !== undefined && mayHaveStartedOver(before)) return true;
+  if (before !== undefined && (mayHaveStartedOver(before) || isHaltedForData(before))) return true;
   return haveAllRestarted(members) && members.some(({ pod }) => pod.volume !== undefined);
 }

@@ -5,7 +5,7 @@ import type { PodFact, RedisFact, RedisUp, SentinelFact, ServerDown } from "../.
 import { sizeOf } from "../../model/limits/size.ts";
 import { missedAnswer } from "../../model/members.ts";
 import { BOOT_REPORT_PARAMETER, MASTER_USER, TLS_PORT, TLS_REPLICATION } from "../../model/names.ts";
-import { withFirstRewrite } from "../../model/servers/data-state.ts";
+import { APPENDFSYNC, withFirstRewrite } from "../../model/servers/data-state.ts";
 import { GUARD_REPORT_PARAMETER } from "../../model/servers/guard.ts";
 import { type GroupSettings, limitsClients } from "../../model/settings/settings.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
@@ -42,6 +42,7 @@ const CONFIG_NAMES = [
   "min-replicas-to-write",
   "min-replicas-max-lag",
   ...SAVING,
+  APPENDFSYNC,
   GUARD_REPORT_PARAMETER,
   STOP_PARAMETER,
   MASTER_USER,

@@ -8,6 +8,7 @@ import type { Address, Monitored, PeerSeen, RedisUp, ReplicaSeen, SentinelUp } f
 import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../model/servers/guard.ts";
+import { parseKeptFiles } from "../../model/servers/kept-files.ts";
 import type { Usage } from "../../model/status/causes.ts";
 import { copyOf } from "../../model/text/short.ts";
 import { writeCountOf } from "./last-write.ts";
@@ -200,6 +201,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   const parameters = flatFields(config);
   const report = bootReport(parameters.get(BOOT_REPORT_PARAMETER) ?? "");
   const guard = parseGuardReport(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
+  const keptFiles = parseKeptFiles(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
   const unsaved = cannotSave(fields, parameters);
   const saves = (parameters.get("save") ?? "") !== "" || fields.get("aof_enabled") === "1";
   for (const name of [BOOT_REPORT_PARAMETER, GUARD_REPORT_PARAMETER, ...SAVING]) parameters.delete(name);
@@ -236,6 +238,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     ...writeLimitsOf(fields),
     report,
     ...(guard === undefined ? {} : { guard }),
+    ...(keptFiles && { keptFiles }),
     linkDownMs: isMaster || linkUp ? 0 : downFor(fields.get("master_link_down_since_seconds")),
   };
 }

@@ -5,6 +5,7 @@ import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action, Notice, Plan } from "../../model/plan.ts";
 import { rememberOffsets } from "../../model/servers/caught-up.ts";
+import { appendfsyncOf } from "../../model/servers/data-state.ts";
 import { short } from "../../model/text/short.ts";
 import { FAILOVER } from "../../model/timing.ts";
 import { withDeferredAsLoading } from "../model/deferred-load.ts";
@@ -30,6 +31,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
     leadingSince,
     confirmedSince: memory.confirmedSince ?? facts.at,
     lostAt: undefined,
+    lostFile: undefined,
     ableToChoose: undefined,
     promotionsTried: 0,
     previous: sameAddress(memory.master?.address, found.address) ? memory.previous : (memory.master?.address ?? memory.previous),
@@ -38,7 +40,10 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       address: found.address,
       epoch: found.epoch,
       replid: found.redis.replid,
+      runId: found.redis.runId,
       offset: found.redis.offset,
+      writesEndAt: found.redis.lastWrite?.offset ?? found.redis.offset,
+      appendfsync: found.member.pod.hasNoVolumes ? undefined : appendfsyncOf(found.redis),
       seenAt: facts.at,
       changeBeganAt: hasChanged ? (memory.lostAt ?? facts.at) : memory.master?.changeBeganAt,
     },

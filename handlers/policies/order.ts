@@ -11,11 +11,13 @@ import { annotationProblems } from "./diagnosis/annotation-problems.ts";
 import { clientErrors } from "./diagnosis/client-errors.ts";
 import { guardPauses } from "./diagnosis/guard-pauses.ts";
 import { invalidReplies } from "./diagnosis/invalid-replies.ts";
+import { keptFiles } from "./diagnosis/kept-files.ts";
 import { kills } from "./diagnosis/kills.ts";
 import { limits } from "./diagnosis/limits.ts";
 import { longWork } from "./diagnosis/long-work.ts";
 import { serverErrors } from "./diagnosis/server-errors.ts";
 import { stalls } from "./diagnosis/stalls.ts";
+import { awaitRestart } from "./failover/await-restart.ts";
 import { failover } from "./failover/failover.ts";
 import { fence } from "./failover/fence.ts";
 import { promoteOnRequest } from "./failover/promote-on-request.ts";
@@ -126,12 +128,17 @@ export const MASTER_POLICIES: readonly MasterPolicy[] = [
   {
     policy: record,
     does: "restores a deleted master record if a majority of the sentinels names the master",
-    why: "the next three policies choose only with a record",
+    why: "the next four policies choose only with a record",
   },
   {
     policy: resume,
     does: "gives a master that has stepped down its role back, if most sentinels still name and reach it",
     why: "that server has every write, so `failover` replaces it only while it is cut off",
+  },
+  {
+    policy: awaitRestart,
+    does: "waits for a crashed master whose append-only file may have writes that no replica has, and promotes it again",
+    why: "`failover` would give these writes up",
   },
   {
     policy: failover,
@@ -189,7 +196,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     does: "sets run-time parameters, such as `min-replicas-to-write`",
     everyRound: false,
   },
-  { policy: priorities, does: "restores the priorities that made Sentinel choose the new master", everyRound: false },
+  { policy: priorities, does: "restores the replica priorities that redis-ha has changed", everyRound: false },
   {
     policy: copySettings,
     does: "copies to the replicas what was changed on the master with CONFIG SET",
@@ -273,6 +280,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: withoutCopy, does: "reports a master whose writes reach no replica", everyRound: true },
   { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
+  { policy: keptFiles, does: "names the data files that a replaced master has kept, or had no room for", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
   { policy: growth, does: "scales an adopted Deployment to its other pods when its rollout has ended", everyRound: true },
   {

@@ -15,6 +15,7 @@ export const claimFact = ({ metadata, spec }: PersistentVolumeClaim): ClaimFact 
   createdAt: new Date(metadata?.creationTimestamp ?? 0).getTime(),
   ...(Boolean(spec?.dataSource ?? spec?.dataSourceRef) && { hasDataSource: true }),
   ...(!spec?.volumeName && spec?.selector === undefined && { isUnbound: true }),
+  ...(metadata?.deletionTimestamp !== undefined && { isDeleted: true }),
 });
 
 /** The claims with these names, and those of the same templates. */

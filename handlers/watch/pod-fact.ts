@@ -94,6 +94,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     ...mayEndOf(pod),
     ...ownProbeOf(pod),
     volume: pooledClaimOf(pod) ?? pvcNameOf(pod, redis?.name) ?? inlineVolumeOf(pod, settings),
+    hasNoVolumes: !mountsWritableVolume(pod, redis?.name),
     settings: withFixedSettings(pod, settings),
     settingErrors: errors,
     ...(isInvalid ? { settingsInvalid: true } : {}),
@@ -200,12 +201,23 @@ function inlineVolumeOf(pod: Pod, { cluster, claimPerPod }: GroupSettings): stri
   return volume?.hostPath === undefined && volume?.nfs === undefined ? undefined : inlineOriginal(cluster, volume.name);
 }
 
-/** The PersistentVolumeClaim that the Redis container mounts; the first one if there are several. */
-function pvcNameOf(pod: Pod, container: string | undefined): string | undefined {
-  const mounts = new Set(pod.spec?.containers.find(({ name }) => name === container)?.volumeMounts?.map(({ name }) => name));
-  return pod.spec?.volumes?.find((volume) => volume.persistentVolumeClaim !== undefined && mounts.has(volume.name))
-    ?.persistentVolumeClaim?.claimName;
+type Volume = NonNullable<NonNullable<Pod["spec"]>["volumes"]>[number];
+
+function mountedVolumes({ spec }: Pod, container: string | undefined): Volume[] {
+  const mounts = new Set(spec?.containers.find(({ name }) => name === container)?.volumeMounts?.map(({ name }) => name));
+  return spec?.volumes?.filter(({ name }) => mounts.has(name)) ?? [];
 }
+
+/** The PersistentVolumeClaim that the Redis container mounts; the first one if there are several. */
+const pvcNameOf = (pod: Pod, container: string | undefined): string | undefined =>
+  mountedVolumes(pod, container).find((volume) => volume.persistentVolumeClaim !== undefined)?.persistentVolumeClaim?.claimName;
+
+const WRITABLE_SOURCES = ["persistentVolumeClaim", "emptyDir", "ephemeral", "hostPath", "nfs"] as const;
+
+const mountsWritableVolume = (pod: Pod, container: string | undefined): boolean =>
+  mountedVolumes(pod, container).some(
+    (volume) => volume.name !== INJECTED.volume && WRITABLE_SOURCES.some((source) => volume[source] !== undefined),
+  );
 
 /**
  * Whether the pod has lost its network sandbox, so that another pod can get its IP address. The pod's status may still

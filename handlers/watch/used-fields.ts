@@ -44,7 +44,15 @@ const POD: Fields<Pod> = {
     readinessGates: true,
     containers: { ...CONTAINER, image: true, readinessProbe: { exec: { command: true } } },
     initContainers: CONTAINER,
-    volumes: { name: true, secret: { secretName: true }, persistentVolumeClaim: true, hostPath: {}, nfs: {} },
+    volumes: {
+      name: true,
+      secret: { secretName: true },
+      persistentVolumeClaim: true,
+      emptyDir: {},
+      ephemeral: {},
+      hostPath: {},
+      nfs: {},
+    },
   },
   status: {
     phase: true,

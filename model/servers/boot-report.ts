@@ -29,6 +29,8 @@ export interface BootReport {
   readonly origin?: FileOrigin;
   /** the times of its copied append-only file do not tell the age of the data. Older boot scripts omit this field */
   readonly hasTimesOfCopy?: true;
+  /** where the last master's writes ended, if this server had them all when the group was stopped (docker/boot/stop-note.sh) */
+  readonly final?: { readonly replid: string; readonly offset: number };
   /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
   readonly configuration: string | undefined;
   /** replica-priority in the user's configuration. The server itself reports 0 until it has followed a master. */
@@ -79,7 +81,7 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
  * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]
- * [origin=KIND:PLACED:WRITTEN] [copy-times=yes]`, with times in ms. Missing fields get defaults.
+ * [origin=KIND:PLACED:WRITTEN] [copy-times=yes] [final=REPLID:OFFSET]`, with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -117,6 +119,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
     ...originOf(field.get("origin")),
     ...(field.get("copy-times") === "yes" && { hasTimesOfCopy: true }),
+    ...finalOf(field.get("final")),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),
     ...(field.has("outside-volume") && { outsideVolume: (field.get("outside-volume") ?? "").slice(0, MAX_FOLDER_LENGTH) }),
@@ -130,6 +133,11 @@ function originOf(text = ""): Pick<BootReport, "origin"> {
   if (kind === undefined) return {};
   const [placedAt, writtenAt] = numbers(text.slice(kind.length + 1));
   return { origin: { kind, placedAt, writtenAt } };
+}
+
+function finalOf(text = ""): Pick<BootReport, "final"> {
+  const [, replid, offset] = /^(\w{1,40}):(\d{1,15})$/.exec(text) ?? [];
+  return replid === undefined ? {} : { final: { replid, offset: Number(offset) } };
 }
 
 function defaultUser(text: string | undefined): DefaultUser {

@@ -15,6 +15,12 @@ export function dataState(redis: RedisUp): DataState {
   return redis.rewrite?.isFirst === true ? "in-memory" : "on-disk";
 }
 
+export const APPENDFSYNC = "appendfsync";
+
+/** Undefined unless the server has an append-only file with all its writes. */
+export const appendfsyncOf = (redis: RedisUp): string | undefined =>
+  redis.appendonly === true && dataState(redis) === "on-disk" && !redis.cannotSave ? redis.parameters[APPENDFSYNC] : undefined;
+
 /** How much a server has of the data of the master at this address. Without a link to that master, its copy is incomplete. */
 export function copyState(redis: RedisUp | undefined, master: Address | undefined): DataState {
   const follows = redis?.role === "replica" && redis.linkUp && sameAddress(redis.master, master);

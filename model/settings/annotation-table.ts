@@ -342,7 +342,8 @@ export const TABLE = {
     parse: duration(0),
     allowed: `a duration, ${DURATION}`,
     ...defaultsTo(RECOVERY_WAIT_DEFAULT_MS, formatDuration(RECOVERY_WAIT_DEFAULT_MS)),
-    description: "How long a recovery waits for pods that are still missing before it chooses among those that are there.",
+    description:
+      "How long a recovery waits for missing pods. Unless you set it, the wait for the last master's PVC has no limit.",
   },
   priority: {
     key: ANNOTATION.priority,

@@ -59,6 +59,8 @@ export interface GroupSettings extends ArchiveSettings {
   readonly promotion: "direct" | "sentinel";
   readonly recovery: "auto" | "manual";
   readonly recoveryWaitMs: number;
+  /** the user has set that time, so it also ends the wait for the last master's PVC */
+  readonly hasOwnRecoveryWait?: true;
   readonly priority?: number;
   readonly networkPolicy: "auto" | "none" | "namespace" | "labelled";
   /** how many Redis pods may be evicted at a time; none: redis-ha makes no PodDisruptionBudget */
@@ -167,6 +169,7 @@ export function parseSettings(
     promotion: readOrDefault(TABLE.promotion),
     recovery: readOrDefault(TABLE.recovery),
     recoveryWaitMs: readOrDefault(TABLE.recoveryWait),
+    ...optional("hasOwnRecoveryWait", annotations[ANNOTATION.recoveryWait] === undefined ? undefined : (true as const)),
     ...optional("priority", read(TABLE.priority)),
     networkPolicy: forbidden.has(ANNOTATION.networkPolicy) ? "none" : readOrDefault(TABLE.networkPolicy),
     disruptionBudget: readOrDefault(TABLE.disruptionBudget),

@@ -21,6 +21,8 @@ export const FAILOVER = {
   staleReplicaMs: 15_000,
   /** redis-ha reports a master that has not answered for this long. Before that, a reconnect may still succeed. */
   reportMs: 1000,
+  /** How long a failover waits for a restarting master that makes no progress. The kubelet's third back-off is 40 s. */
+  restartMs: 60_000,
   /** How long a failover waits for missing sentinels, or for their replacements, before it does without them or asks a person. */
   missingVotersMs: 15_000,
   /** How long a person should wait after a forced deletion, which may let the group fail over. More than `missingVotersMs`. */

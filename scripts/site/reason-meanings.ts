@@ -90,6 +90,8 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   WritesWithoutCopy: "the master takes writes although no replica has its data",
   GuardPaused: "the guard paused a master that was cut off",
   StaleMasterFenced: "a second master was made a replica",
+  FilesKept: "a master that was replaced without a switchover has kept its data files",
+  FilesDropped: "such files are not kept, because their volume needs the room",
   WritesLost: "a former master had writes that the new one lacks",
   ReplicaAttached: "a replica was connected to the master",
   ReplicaConfigured: "run-time parameters of a server were set",

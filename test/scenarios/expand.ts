@@ -79,6 +79,7 @@ function claimOf(name: string, line: string): ClaimFact {
     createdAt: START + ms(age),
     ...(source === "data-source" && { hasDataSource: true }),
     ...(source === "unbound" && { isUnbound: true }),
+    ...(source === "deleted" && { isDeleted: true }),
   };
 }
 

@@ -464,9 +464,10 @@ dead sentinels count as voters:
       plan: ["promote b c for failover after a: votes 3 epoch 8 others c told a b c"]
 
 if all replicas are old, the group waits for fresher data and then takes the best:
-  about: no deadlock between failover and recovery if the handlers start late
+  about: no deadlock between failover and recovery if the handlers start late, and the user has limited the wait
   rounds:
     - at: 0
+      settings: { hasOwnRecoveryWait: true }
       redis: { a: refused, b: replica a 1000 down=300s, c: replica a 990 down=300s }
       pods: { a: volume=data-a container-ended, b: volume=data-b, c: volume=data-c }
       sentinels: { a: refused, b: a 7, c: a 7 }

@@ -165,10 +165,11 @@ the last master's volume appears after a while:
       sentinels: { a: idle }
       plan: ["promote a for recovery after none: votes 0 epoch 8 others b c told a b c"]
 
-the last master's volume does not appear within recovery-wait:
+the last master's volume does not appear within the user's recovery-wait:
   about: then the best available data is used, and the message says when it was written
   rounds:
-    - redis: { a: "-", b: replica none 4000 rdb=-30s, c: replica none 4500 rdb=-20s }
+    - settings: { hasOwnRecoveryWait: true }
+      redis: { a: "-", b: replica none 4000 rdb=-30s, c: replica none 4500 rdb=-20s }
       pods: { a: no-ip volume=data-a, b: volume=data-b, c: volume=data-c }
       sentinels: { a: "-", b: idle, c: idle }
       service: { selects: a, record: a epoch 7 }

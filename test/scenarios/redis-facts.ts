@@ -60,6 +60,7 @@ export function redisOf(
   };
   const parameters = {
     "min-replicas-to-write": words.text("min") ?? group.min,
+    ...(words.text("fsync") !== undefined && { appendfsync: words.text("fsync") ?? "" }),
     "min-replicas-max-lag": words.text("lag") ?? group.lag,
     ...(words.text("masteruser") !== undefined && { masteruser: words.text("masteruser") === "default" ? "default" : "" }),
   };
@@ -77,6 +78,7 @@ export function redisOf(
     loading: words.has("loading"),
     cannotSave: words.has("cannot-save"),
     saves: !words.has("never-saves"),
+    ...(words.text("fsync") !== undefined && { appendonly: true }),
     ...(words.has("first-rewrite") && { rewrite: { isRunning: true, begun: 1, lastFailed: false, isFirst: true } }),
     offset,
     replid: idOf(words.text("replid") ?? "history-1"),
@@ -114,6 +116,7 @@ export function redisOf(
           ...(words.has("outside-volume") && { outsideVolume: "/data" }),
           ...(words.has("aof-used") && { isAofUsed: true }),
           ...originOf(words),
+          ...finalOf(words),
           ...(words.has("copy-times") && { hasTimesOfCopy: true }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
@@ -130,19 +133,26 @@ function originOf(words: Words) {
   return kind && { origin: { kind, placedAt: START + (words.time(kind) ?? 0), writtenAt } };
 }
 
+/** `final=history-1:500`: the note of an orderly stop. */
+function finalOf(words: Words) {
+  const [replid, offset] = words.text("final")?.split(":") ?? [];
+  return replid !== undefined && { final: { replid: idOf(replid), offset: Number(offset) } };
+}
+
 /** `changes=3`: the number of changes since the last save. */
 function changesOf(words: Words): Pick<RedisUp, "copyLoad"> {
   if (words.text("changes") === undefined) return {};
   return { copyLoad: { changes: words.number("changes", 0), inputBytes: 0, backlogBytes: 0, bufferBytes: 0, nodeBytes: 0 } };
 }
 
-/** `readonly=3`, `noscript=3`, `scripts=1`, `noauth=3`: the counters of INFO. */
+/** `readonly=3`, `noscript=3`, `scripts=1`, `noauth=3`, `loaded=10`: the counters of INFO. */
 function errorsOf(words: Words): Pick<RedisUp, "usage"> {
-  if (["readonly", "noscript", "noauth"].every((name) => words.text(name) === undefined)) return {};
+  if (["readonly", "noscript", "noauth", "loaded"].every((name) => words.text(name) === undefined)) return {};
   const info = new Map([
     ["errorstat_READONLY", `count=${words.number("readonly", 0)}`],
     ["errorstat_NOSCRIPT", `count=${words.number("noscript", 0)}`],
     ["errorstat_NOAUTH", `count=${words.number("noauth", 0)}`],
+    ["loading_loaded_bytes", `${words.number("loaded", 0)}`],
     ["number_of_cached_scripts", `${words.number("scripts", 0)}`],
   ]);
   return { usage: usageOf(info, (text) => Number(text ?? 0)) };

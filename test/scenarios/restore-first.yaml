@@ -115,7 +115,8 @@ the volumes are lost:
   rounds:
     - *outage
     - { archivers: { b: idle }, service: { record: z epoch 7 volume=data-z }, plan: [], says: [WaitingForLastMaster] }
-    - { at: 2m, plan: [order a play archive] }
+    - { at: 2m, when: the PVC may have later writes, claims: { data-z: -900s }, plan: [mark service halted HaltedDataMissing] }
+    - { when: it is deleted, claims: { data-z: -900s deleted }, plan: [order a play archive] }
     - { archivers: { a: plays=empty }, plan: [mark service halted HaltedDataMissing] }
 
 the Service was deleted during a replay:

@@ -54,7 +54,7 @@ const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
   .sort();
 
 describe.each(files)("%s", (file) => {
-  const scenarios: Record<string, Scenario> = parse(readFileSync(new URL(file, folder), "utf8"));
+  const scenarios: Record<string, Scenario> = parse(readFileSync(new URL(file, folder), "utf8"), { merge: true });
   test.each(Object.entries(scenarios))("%s", (_, scenario) => {
     let memory: Memory = {
       ...freshMemory(START + ms(scenario.memory?.firstSeen ?? "-60s")),

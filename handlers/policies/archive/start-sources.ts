@@ -4,7 +4,15 @@ import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../mod
 import { hasReplid, type RedisMember, redisUp } from "../../../model/members.ts";
 import { isClaim } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { dataTime, fileTime, hasOnlyFiles, isEmptied, isLastMaster, predatesPromotion } from "../recovery/rank-for-recovery.ts";
+import {
+  dataTime,
+  fileTime,
+  hasLastWrite,
+  hasOnlyFiles,
+  isEmptied,
+  isLastMaster,
+  predatesPromotion,
+} from "../recovery/rank-for-recovery.ts";
 import { contentOf } from "./content.ts";
 import { choosePlayer, replayOf } from "./player.ts";
 import type { InArchive, InPods } from "./start-table.ts";
@@ -122,6 +130,8 @@ const isWithin = (server: RedisMember, end: HistoryEnd): boolean =>
 
 function isNewerThanFiles({ masterService }: GroupFacts, last: LastWrite, server: RedisMember): boolean {
   const record = masterService?.record;
+  // The time of a base says when it was made, and an idle group has no later write.
+  if (record?.replid === last.replid && hasLastWrite(server, record)) return false;
   if (record?.replid === last.replid && predatesPromotion(server, record)) return true;
   // A snapshot from a replay may be only its base, however new the file is.
   return hasOnlyFiles(server) && (isReplayId(server.redis.replid) || last.at > dataTime(server) + ARCHIVING.fileTimeMs);

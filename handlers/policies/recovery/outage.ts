@@ -91,7 +91,7 @@ export function perhapsEmptied({ facts, up, record, lastMasters }: RankedOutage)
   });
 }
 
-const isHaltedForData = ({ masterService }: GroupFacts): boolean =>
+export const isHaltedForData = ({ masterService }: GroupFacts): boolean =>
   masterService?.halted?.startsWith(REASON.HaltedDataMissing) === true;
 
 export const lastVolume = ({ volume = "", pod }: MasterRecord): string => `volume ${volume} of the last master ${pod}`;

@@ -64,7 +64,7 @@ export function hasFilesPutBack(facts: GroupFacts, server: RedisMember): boolean
 }
 
 /** Whether all PVCs are newer than the master record, as after the restore of a namespace. That record then fits their data. */
-function areRestoredTogether(facts: GroupFacts): boolean {
+export function areRestoredTogether(facts: GroupFacts): boolean {
   const { claims = [] } = facts;
   const record = lastMasterOf(facts);
   const promotedAt = Date.parse(record?.since ?? "");
@@ -109,9 +109,15 @@ function isEmptiedByGuess(facts: GroupFacts, empty: RedisMember, other: RedisMem
 
 /** Whether `other` got its keys after all other volumes were last written, as from a temporary server that converts a backup. */
 function isWrittenAfterStop(facts: GroupFacts, chosen: RedisMember, other: RedisMember): boolean {
-  const { keys, report } = other.redis;
-  if (report?.origin === undefined || keys === 0 || keys === chosen.redis.keys || isRepaired(other)) return false;
-  if (!wasStopped(facts) || areRestoredTogether(facts) || !hasOnlyFiles(chosen) || continues(chosen, other)) return false;
+  const { keys } = other.redis;
+  if (keys === 0 || keys === chosen.redis.keys || !hasOnlyFiles(chosen) || continues(chosen, other)) return false;
+  return wasWrittenLast(facts, other);
+}
+
+/** Whether the files of `other` were written well after those of all other volumes of a stopped group. */
+export function wasWrittenLast(facts: GroupFacts, other: RedisMember): boolean {
+  const { report } = other.redis;
+  if (report?.origin === undefined || isRepaired(other) || !wasStopped(facts) || areRestoredTogether(facts)) return false;
   if (!report.appendonly && !hasUnknownHistory(facts, other)) return false;
   // A replica that ends late saves old data in a new RDB file, but does not change its append-only file.
   const changedAt = report.appendonly ? Math.min(report.aofModifiedAt, writtenAt(other)) : writtenAt(other);

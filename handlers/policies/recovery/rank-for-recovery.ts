@@ -128,6 +128,8 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
     // be compared.
     record !== undefined && hasLastData(one) && !comparable(one, record) ? 1 : 0,
     offsetInHistory(one, record),
+    // Append-only files have no offset, but a stop may have shown that one of them is complete.
+    record !== undefined && hasLastWrite(one, record) ? 1 : 0,
     // The last master may have restarted from a snapshot. Among the servers that share its replication ID, prefer the
     // higher offset. A replica can win: it may have saved at shutdown, while the master was killed without saving.
     hasLastMasterId(one) ? one.redis.offset : 0,
@@ -182,6 +184,14 @@ function lacksWritesAsMaster(one: RedisMember, record: MasterRecord): boolean {
 /** Whether the server has the last master's files, and they are as new as that master's own writes. */
 export const hasLastMastersFiles = (one: RedisMember, record: MasterRecord): boolean =>
   isLastMaster(one, record) && !predatesPromotion(one, record) && !lacksWritesAsMaster(one, record) && !isRepaired(one);
+
+/** Whether the server is known to have loaded every write of the last master, because both were stopped together. */
+export function hasLastWrite(one: RedisMember, record: MasterRecord): boolean {
+  const { final, appendonly } = one.redis.report ?? {};
+  if (final === undefined || final.replid !== record.replid || isRepaired(one)) return false;
+  // The final save of a snapshot comes after the note, and may have failed.
+  return appendonly === true || offsetInHistory(one, record) >= final.offset;
+}
 
 /** Whether the last master has loaded keys from its append-only file. No other server's files can rank before those. */
 export function winsByAppendOnlyFile(one: RedisMember, record: MasterRecord): boolean {

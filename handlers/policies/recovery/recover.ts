@@ -40,6 +40,7 @@ import { hasMastersData, lostHistory } from "../failover/successor.ts";
 import { type Context, halted, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
 import { watchAll } from "../sentinels/sentinels.ts";
 import { unstartedMessage } from "../workloads/other-controllers.ts";
+import { haltForLastVolume, needsLastVolume } from "./last-volume.ts";
 import { awaitedClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { lastVolume, perhapsEmptied, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
 import {
@@ -120,6 +121,7 @@ const AFTER_RANKING: readonly Rule<RankedOutage>[] = [
   waitForPodOfVolume,
   waitForPods,
   // Nothing more has arrived.
+  haltForLastVolume,
   haltIfDataIsMissing,
   haltIfPerhapsEmptied,
   waitForIntactFiles,
@@ -243,7 +245,8 @@ function waitForVolumes(ranked: RankedOutage): Step | undefined {
   const pods = withVolume.map(({ pod }) => `${pod.volume === undefined ? "" : `volume ${pod.volume} of `}pod ${pod.name}`);
   const what = isLastVolumeMissing ? lastVolume(record) : listed(pods) || `a volume with data (${missingData})`;
   const remainingS = (facts.settings.recoveryWaitMs - couldChooseForMs(facts, memory)) / 1000;
-  const message = `redis-ha waits up to ${Math.ceil(remainingS / 30) * 30} s for ${what}, which may have fresher data`;
+  const limit = needsLastVolume(ranked) ? "" : ` up to ${Math.ceil(remainingS / 30) * 30} s`;
+  const message = `redis-ha waits${limit} for ${what}, which may have fresher data`;
   return {
     ...waiting(REASON.WaitingForLastMaster, message, up.flatMap(readyWhileWaiting)),
     memory: awaitVolumes(facts, memory, withVolume),

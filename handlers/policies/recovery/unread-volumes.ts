@@ -9,7 +9,7 @@ import { isInline } from "../../../model/volumes/pool.ts";
 import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { knownPool } from "./newest-claim.ts";
-import { hasFilesPutBack, joinedAt, wasStopped } from "./put-back.ts";
+import { hasFilesPutBack, joinedAt, wasStopped, wasWrittenLast } from "./put-back.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { haveAllRestarted } from "./replaced-claims.ts";
 
@@ -60,7 +60,9 @@ export function awaitUnreadVolumes(context: Context): Step | undefined {
   const { facts } = context;
   if (facts.claims === undefined || !haveAllRestarted(facts.members)) return undefined;
   const up = redisUp(facts);
-  const loading = up.some((one) => hasFilesPutBack(facts, one)) ? up.filter(({ redis }) => redis.loading) : [];
+  // Otherwise the keys that such a server has loaded so far would count as other data.
+  const mayBePutBack = up.some((one) => hasFilesPutBack(facts, one) || (one.redis.loading && wasWrittenLast(facts, one)));
+  const loading = mayBePutBack ? up.filter(({ redis }) => redis.loading) : [];
   const awaited = [...volumesOf(loading.map(({ member }) => member)), ...volumesToCome(context)];
   if (awaited.length === 0) return undefined;
   const message = `redis-ha waits for a server on the PVC ${listed(awaited)} before it chooses a master, in case data was restored there`;

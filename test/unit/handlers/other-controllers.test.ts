@@ -125,7 +125,8 @@ describe("a StatefulSet that was scaled to 0 and then to 1", () => {
       const plain = expand(change(ONE_POD, round));
       const { masterService: service } = plain;
       const masterService = service?.record && { ...service, record: { ...service.record, pod: "cache-1" } };
-      const facts = { ...plain, masterService };
+      const claims = "persistentvolumeclaims/data-cache-1" in objects ? plain.claims : [];
+      const facts = { ...plain, masterService, claims };
       const plan = decide({ ...facts, scale: scales(facts) }, memory);
       memory = plan.memory;
       await setImmediate();

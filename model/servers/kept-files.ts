@@ -1,0 +1,20 @@
+/** What a server reports about the data files that it had as a replaced master (docker/boot/kept-files.sh). */
+
+export const KEPT_FILES = {
+  /** in the server's data folder */
+  folder: ".redis-ha-kept.rdb",
+  keepMs: 7 * 24 * 3_600_000,
+} as const;
+
+export interface KeptFiles {
+  /** "dropped": the volume has no room for them */
+  readonly state: "kept" | "dropped";
+  /** since when, by the node's clock, in ms since 1970 */
+  readonly at: number;
+}
+
+/** Reads `kept=SECONDS` or `dropped=SECONDS` from the template of the process title. */
+export function parseKeptFiles(title: string): KeptFiles | undefined {
+  const [, state, seconds] = / (kept|dropped)=(\d{1,11})\b/.exec(title) ?? [];
+  return state === undefined ? undefined : { state: state === "kept" ? "kept" : "dropped", at: Number(seconds) * 1000 };
+}

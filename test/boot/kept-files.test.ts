@@ -1,0 +1,248 @@
+/** A master that is replaced without a switchover keeps its data files, and these never fill its volume. */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { cp, readdir, readFile, rename, statfs, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import { BOOT_REPORT_PARAMETER, ENV } from "../../model/names.ts";
+import { parseBootReport } from "../../model/servers/boot-report.ts";
+import { KEPT_FILES, parseKeptFiles } from "../../model/servers/kept-files.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
+import { serverBinaries } from "../servers/install.ts";
+import type { Pod } from "./pod.ts";
+import { Sandbox } from "./sandbox.ts";
+import { until } from "./wait.ts";
+
+const run = promisify(execFile);
+const binaries = await serverBinaries();
+const AT_ONCE = ["--repl-diskless-sync-delay", "0", "--rdbcompression", "no"];
+const FILES = { RDB: ["--save", "3600 1"], AOF: ["--appendonly", "yes", "--save", ""], none: ["--save", ""] };
+const MASTERS_FILES = ".redis-ha-master.rdb";
+
+const claimOf = (pod: Pod) => ({ [ENV.claimPaths]: pod.data });
+const has = (pod: Pod, name: string) => existsSync(join(pod.data, name));
+const reported = async (pod: Pod) => parseKeptFiles((await pod.config("proc-title-template"))["proc-title-template"] ?? "");
+const report = async (pod: Pod) => parseBootReport((await pod.config(BOOT_REPORT_PARAMETER))[BOOT_REPORT_PARAMETER] ?? "");
+const untilReported = (pod: Pod, state) => until(`the files are ${state}`, async () => (await reported(pod))?.state === state);
+
+async function start(pod: Pod, files) {
+  pod.startRedis([...FILES[files], ...AT_ONCE], { env: claimOf(pod) });
+  await pod.up();
+}
+
+async function promote(pod: Pod) {
+  await pod.call("replicaof", "no", "one");
+  await pod.call("config", "set", "min-replicas-to-write", "0");
+}
+
+async function follow(replica: Pod, master: Pod) {
+  await replica.call("replicaof", master.ip, "6379");
+  await until("the sync", async () => (await replica.role()) === `slave ${master.ip} 6379 connected`);
+  await until("the rewrite", async () => {
+    const { aof_rewrite_in_progress: runs, aof_rewrite_scheduled: waits } = await replica.info("persistence");
+    return runs === "0" && waits === "0";
+  });
+}
+
+async function crash(pod: Pod) {
+  pod.kill();
+  await pod.redis.ended;
+}
+
+/** A master with the key `shared`, and its replica. */
+async function pair({ onTestFinished }, files, binary = binaries[0], prepare = async (_: Pod) => undefined) {
+  const sandbox = await Sandbox.make(binary, "none");
+  onTestFinished(() => sandbox.close());
+  const [first, second] = [await sandbox.pod(), await sandbox.pod()];
+  for (const pod of [first, second]) await prepare(pod);
+  await Promise.all([start(first, files), start(second, files)]);
+  await promote(first);
+  await first.call("set", "shared", "1");
+  await follow(second, first);
+  if (files !== "none") await until("the watcher has seen the role", async () => has(first, MASTERS_FILES));
+  return { sandbox, first, second };
+}
+
+/** The keys that a server finds in the kept files. */
+async function keptKeys(sandbox: Sandbox, pod: Pod, files) {
+  const reader = await sandbox.pod();
+  await cp(join(pod.data, KEPT_FILES.folder), reader.data, { recursive: true });
+  await start(reader, files);
+  await promote(reader);
+  return (await reader.call("keys", "*")).toSorted();
+}
+
+/** Only the first server gets the key `lost`, and has it in its files. */
+async function diverge(first: Pod, second: Pod, files) {
+  await promote(second);
+  await first.call("set", "lost", "1");
+  if (files === "RDB") await first.call("save");
+}
+
+const KINDS = binaries.flatMap((binary) => ["RDB", "AOF"].map((files) => ({ binary, files })));
+const eachKind = forChosen(test.concurrent, KINDS, ({ binary }) => isFullRun() || binary === binaries[0]);
+
+eachKind("$binary.name $binary.version, $files: a crashed master keeps its files", async ({ binary, files }, context) => {
+  const { sandbox, first, second } = await pair(context, files, binary);
+  await diverge(first, second, files);
+  await crash(first);
+  await start(first, files);
+  await follow(first, second);
+  await untilReported(first, "kept");
+  await first.call("save");
+  expect(await first.call("keys", "*")).toEqual(["shared"]);
+  expect(await keptKeys(sandbox, first, files)).toEqual(["lost", "shared"]);
+});
+
+eachKind("$binary.name $binary.version, $files: so does a demoted one, for seven days", async ({ binary, files }, context) => {
+  const { sandbox, first, second } = await pair(context, files, binary);
+  if (files === "AOF") await first.call("bgrewriteaof");
+  await diverge(first, second, files);
+  await until("the links have the write", async () => {
+    const { stdout } = await run("grep", ["-rl", "lost", join(first.data, MASTERS_FILES)]).catch(() => ({ stdout: "" }));
+    return stdout !== "";
+  });
+  await follow(first, second);
+  await untilReported(first, "kept");
+  expect(await keptKeys(sandbox, first, files)).toEqual(["lost", "shared"]);
+
+  const then = new Date(Date.now() - KEPT_FILES.keepMs);
+  await utimes(join(first.data, KEPT_FILES.folder), then, then);
+  await untilReported(first, undefined);
+  expect(has(first, KEPT_FILES.folder)).toBe(false);
+});
+
+test.concurrent("a switchover keeps nothing, also if the pod ends right after it", async (context) => {
+  const { first, second } = await pair(context, "AOF");
+  await first.call("failover");
+  await until("the switchover", async () => (await first.role()).endsWith("connected"));
+  await first.preStop(claimOf(first));
+  expect([has(first, MASTERS_FILES), has(first, KEPT_FILES.folder), await second.role()]).toEqual([false, false, "master"]);
+});
+
+test.concurrent("a master that becomes the master again keeps nothing", async (context) => {
+  const { first, second } = await pair(context, "AOF");
+  await crash(first);
+  await start(first, "AOF");
+  await promote(first);
+  await follow(second, first);
+  await until("the watcher has seen the role", async () => !existsSync(join(first.home, "redis/ended-as-master")));
+  await first.call("failover");
+  await until("the links are gone", async () => !has(first, MASTERS_FILES));
+  expect(has(first, KEPT_FILES.folder)).toBe(false);
+});
+
+test.concurrent("a server that never saves keeps nothing", async (context) => {
+  const { first, second } = await pair(context, "none");
+  await until("the watcher has seen the role", async () => (await first.redis.log()).includes("this server is the master"));
+  await diverge(first, second, "none");
+  await crash(first);
+  await start(first, "none");
+  await follow(first, second);
+  await until("an empty folder", async () => (await readdir(first.data)).length === 0);
+  expect(await reported(first)).toBeUndefined();
+});
+
+const VOLUME_BYTES = 20 * 1024 * 1024;
+
+/** Both pods have a volume of 20 MiB, of which their snapshots fill this share. */
+async function onSmallVolumes(context, share: number) {
+  const mounted: string[] = [];
+  const made = await pair(context, "RDB", binaries[0], async ({ data }) => {
+    await run("mount", ["-t", "tmpfs", "-o", `size=${VOLUME_BYTES}`, "tmpfs", data]);
+    mounted.push(data);
+  });
+  // These run in reverse order, so the volumes are gone before the sandbox removes its folder.
+  context.onTestFinished(async () => void (await run("umount", ["--lazy", ...mounted])));
+  await made.first.call("setrange", "large", String(Math.round(share * VOLUME_BYTES)), "x");
+  await made.first.call("wait", "1", "0");
+  for (const pod of [made.first, made.second]) await pod.call("save");
+  return made;
+}
+
+const asRoot = test.concurrent.runIf(process.getuid?.() === 0);
+
+asRoot("five crashes never fill a volume that is 40 % full", { timeout: 240_000 }, async (context) => {
+  const { first, second } = await onSmallVolumes(context, 0.4);
+  let [master, replica] = [first, second];
+  for (let round = 0; round < 5; round += 1) {
+    await until("the watcher has seen the role", async () => has(master, MASTERS_FILES));
+    await diverge(master, replica, "RDB");
+    await crash(master);
+    await start(master, "RDB");
+    await follow(master, replica);
+    await untilReported(master, "dropped");
+    for (const pod of [master, replica]) {
+      expect([await pod.call("save"), await pod.call("save")]).toEqual([["OK"], ["OK"]]);
+      expect(await pod.redis.log()).not.toContain("No space left");
+    }
+    [master, replica] = [replica, master];
+  }
+});
+
+asRoot("kept files are dropped when the room gets short", async (context) => {
+  const { first, second } = await onSmallVolumes(context, 0.1);
+  await diverge(first, second, "RDB");
+  await crash(first);
+  await start(first, "RDB");
+  await follow(first, second);
+  await untilReported(first, "kept");
+
+  const { bavail, bsize } = await statfs(first.data);
+  await writeFile(join(first.data, "other"), Buffer.alloc(bavail * bsize - 0.15 * VOLUME_BYTES));
+  await untilReported(first, "dropped");
+  expect([has(first, KEPT_FILES.folder), await first.call("save")]).toEqual([false, ["OK"]]);
+});
+
+/** Ends the servers as a scale to 0 does. */
+async function stop(pods: readonly Pod[]) {
+  await Promise.all(pods.map((pod) => pod.preStop(claimOf(pod))));
+  for (const pod of pods) await pod.call("shutdown");
+  await Promise.all(pods.map((pod) => pod.redis.ended));
+  for (const pod of pods) pod.kill();
+}
+
+const STOPPED = KINDS.filter(({ binary }) => binary === binaries[0]).map(({ files }) => files);
+
+test.concurrent.for(STOPPED)("%s: after an orderly stop, each volume is known to have the last write", async (files, context) => {
+  const { first, second } = await pair(context, files);
+  const { master_replid: replid } = await first.info("replication");
+  await stop([first, second]);
+  expect(await readdir(join(first.data, MASTERS_FILES))).toEqual([]);
+  for (const pod of [first, second]) {
+    await start(pod, files);
+    expect(await report(pod)).toMatchObject({ final: { replid }, origin: { kind: expect.not.stringMatching("copied") } });
+  }
+});
+
+test.concurrent.for(STOPPED)("%s: a backup that is moved back with mv counts as put back", async (files, context) => {
+  const { first, second } = await pair(context, files);
+  const [name, backup] = [join(first.data, files === "RDB" ? "dump.rdb" : "appendonlydir"), join(first.data, "backup")];
+  await first.call("save");
+  await stop([first, second]);
+  await rename(name, backup);
+  // The note has whole seconds.
+  const stoppedAt = Number((await readFile(join(first.data, ".redis-ha-stop.rdb"), "utf8")).split(" ")[0]);
+  await until("a later second", async () => Date.now() > (stoppedAt + 3) * 1000);
+
+  await start(first, files);
+  await promote(first);
+  await first.call("set", "later", "1");
+  await until("the note is gone", async () => !has(first, ".redis-ha-stop.rdb"));
+  await stop([first]);
+  await run("rm", ["-r", name]);
+  await rename(backup, name);
+  await start(first, files);
+  const { origin, final } = (await report(first)) ?? {};
+  expect([origin?.kind, final]).toEqual(["copied", undefined]);
+});
+
+test.concurrent("a replica that ends alone is not known to have the last write, and its files are its own", async (context) => {
+  const { second } = await pair(context, "RDB");
+  await second.preStop(claimOf(second));
+  await crash(second);
+  await start(second, "RDB");
+  const { origin, final } = (await report(second)) ?? {};
+  expect([origin?.kind === "copied", final]).toEqual([false, undefined]);
+});

@@ -1,0 +1,148 @@
+a master with appendfsync always is waited for, and is the master again:
+  about: its file has every acknowledged write, and nobody can see whether the replicas have the last one
+  show: [configure-redis]
+  rounds:
+    - &always
+      redis: { a: master 1000 fsync=always, b: replica a 1000 fsync=always, c: replica a 1000 fsync=always }
+      pods: &volumes { a: volume=data-a, b: volume=data-b, c: volume=data-c }
+      sentinels: &watching { a: a 7, b: a 7, c: a 7 }
+      service: &recorded { selects: a, record: a epoch 7 since=-60s }
+      plan: []
+    - &killed
+      at: 2ms
+      redis: { a: refused, b: replica a 1000 down=0s fsync=always, c: replica a 1000 down=0s fsync=always }
+      plan: [configure b replica-priority=0, configure c replica-priority=0]
+      says: [WaitingForLastMaster]
+      because: [may have writes that no replica has, redis-ha.io/promote=POD]
+      state: masterless
+    - &loading
+      at: 2s
+      redis:
+        a: replica none 1 replid=new aof=0s loading
+        b: replica a 1000 down=2s fsync=always withdrawn
+        c: replica a 1000 down=2s fsync=always withdrawn
+      plan: []
+    - at: 3s
+      redis: { a: replica none 1 keys=100 replid=new aof=0s }
+      plan: ["promote a for recovery after none: votes 2 epoch 8 others b c told a b c"]
+    - at: 4s
+      when: one replica has its full sync, and the other is in it
+      redis:
+        a: master 50 replid=history-2 fsync=always
+        b: replica a 50 replid=history-2 fsync=always withdrawn
+        c: replica a 1000 syncing fsync=always withdrawn
+      sentinels: { a: a 8, b: a 8, c: a 8 }
+      service: { record: a epoch 8 replid=history-2 }
+      plan: [configure b replica-priority=100]
+
+a queue that the last write has emptied stays empty:
+  about: the replicas may still have the last job
+  rounds:
+    - *always
+    - { <<: *killed, plan: [] }
+    - at: 2s
+      redis: { a: replica none 1 keys=0 replid=new aof=0s aof-used }
+      plan: ["promote a for recovery after none: votes 2 epoch 8 others b c told a b c"]
+
+a master that comes back without its file is replaced:
+  about: the replicas get their priority back first, because Sentinel may have to choose one
+  show: [configure-redis]
+  rounds:
+    - *always
+    - *killed
+    - *loading
+    - at: 3s
+      redis: { a: replica none 1 keys=0 replid=new }
+      plan: &restored [configure b replica-priority=100, configure c replica-priority=100]
+    - at: 4s
+      redis: { b: replica a 1000 down=4s fsync=always, c: replica a 1000 down=4s fsync=always }
+      plan: &replaced ["promote b c for failover after a: votes 2 epoch 8 others a c told a b c"]
+
+the wait ends after a minute without progress:
+  about: a server in a crash loop must not keep the group down
+  rounds:
+    - *always
+    - { <<: *killed, plan: [] }
+    - { at: 59s, plan: [], says: [WaitingForLastMaster] }
+    - { at: 61s, plan: &failover ["promote b c for failover after a: votes 2 epoch 8 others c told a b c"] }
+
+a load that makes progress may take longer than a minute:
+  about: size changes how long it takes, never what is lost
+  rounds:
+    - *always
+    - { <<: *killed, plan: [] }
+    - { at: 50s, redis: { a: replica none 1 replid=new aof=0s loading loaded=10 }, plan: [] }
+    - { at: 100s, redis: { a: replica none 1 replid=new aof=0s loading loaded=20 }, plan: [] }
+    - { at: 150s, plan: [], says: [WaitingForLastMaster] }
+    - { at: 161s, plan: *replaced }
+
+the wait ends when the pod is deleted:
+  about: its container does not start again
+  rounds:
+    - *always
+    - { <<: *killed, plan: [] }
+    - { at: 1s, pods: { a: volume=data-a terminating }, plan: *failover }
+
+a lost node is not waited for:
+  about: also with appendfsync always
+  rounds:
+    - *always
+    - at: 1s
+      redis: { a: timeout, b: replica a 1000 fsync=always, c: replica a 1000 fsync=always }
+      sentinels: { a: timeout, b: a 7 s_down, c: a 7 s_down }
+      plan: ["promote b c for failover after a: votes 2 epoch 8 others c told b c"]
+
+everysec with replicas in step fails over at once:
+  about: that setting allows the loss of the last second
+  rounds:
+    - &everysec
+      <<: *always
+      redis: { a: master 1000 fsync=everysec, b: replica a 1000 fsync=everysec, c: replica a 990 fsync=everysec }
+    - at: 2ms
+      redis: { a: refused, b: replica a 1000 down=0s fsync=everysec, c: timeout followed=a for=5s }
+      plan: ["promote b for failover after a: votes 2 epoch 8 others none told a b c"]
+
+everysec with replicas that are behind waits:
+  about: the master had answered with a higher offset
+  rounds:
+    - *everysec
+    - &behind
+      at: 2ms
+      redis: { a: refused, b: replica a 999 down=0s fsync=everysec, c: replica a 990 down=0s fsync=everysec }
+      plan: []
+      says: [WaitingForLastMaster]
+
+everysec with blocked replicas waits, also after they have answered:
+  about: the master has taken writes since its last answer, and the replicas have only what their sockets held
+  rounds:
+    - *everysec
+    - { at: 2ms, redis: { a: refused, b: timeout followed=a, c: timeout followed=a }, plan: [], says: [WaitingForLastMaster] }
+    - at: 2s
+      redis: { b: replica a 2000 down=0s fsync=everysec, c: replica a 2000 down=0s fsync=everysec }
+      plan: []
+      says: [WaitingForLastMaster]
+
+everysec with durability replicated fails over:
+  about: a running fsync can keep a write out of the file that WAIT has confirmed
+  rounds:
+    - { <<: *everysec, settings: { minReplicasToWrite: 1 } }
+    - { <<: *behind, plan: *failover, says: [MasterDead] }
+
+a master without a complete append-only file is replaced:
+  about: it took over before its first rewrite had ended
+  rounds:
+    - { <<: *always, redis: { a: master 1000 fsync=always first-rewrite, b: replica a 1000, c: replica a 1000 } }
+    - { <<: *killed, plan: *failover, says: [MasterDead], because: [] }
+
+a master without an append-only file is replaced, however far the replicas are behind:
+  about: its snapshot is older still
+  rounds:
+    - { <<: *always, redis: { a: master 1000, b: replica a 500, c: replica a 400 } }
+    - { at: 2ms, redis: { a: refused, b: replica a 500 down=0s, c: replica a 400 down=0s }, plan: *failover }
+
+a new leader goes on with the wait:
+  about: the priorities show that the former leader had begun it
+  rounds:
+    - <<: *always
+      redis: { a: refused, b: replica a 1000 down=3s fsync=everysec withdrawn, c: replica a 990 down=3s fsync=everysec withdrawn }
+      says: [WaitingForLastMaster]
