@@ -1,5 +1,5 @@
 /**
- * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, COPIED, ROOM and FITS of test/README.md: the size of a dataset changes how
+ * Checks the invariant INV4 and the laws STARTED, LAST, SAVED, WAITED, COPIED, ROOM and FITS of test/README.md: the size of a dataset changes how
  * long things take, never what is lost. The checks use the servers' data and files, not what the handlers believe.
  */
 import { isReady } from "./cluster/pod.ts";
@@ -35,6 +35,8 @@ const FAIR: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "copy anew",
   "save in background",
 ]);
+/** With these faults only processes end, and the master's file has every write that it has acknowledged. */
+const CRASHES: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>(["kill master at write", "lag", "busy redis"]);
 /** In this planned work, Kubernetes ends a pod only after redis-ha has called another one ready. */
 const AWAITS_READINESS: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "rollout",
@@ -42,7 +44,7 @@ const AWAITS_READINESS: ReadonlySet<Fault["kind"]> = new Set<Fault["kind"]>([
   "ask for a handover",
 ]);
 
-/** The end of the last running server. */
+/** The end of the last running server, or the crash of a master with an append-only file. */
 interface Outage {
   readonly at: number;
   /** the data of the last master */
@@ -57,6 +59,10 @@ export class DataLaws {
   readonly #broken: (law: string, why: string) => void;
   readonly #isFair: boolean;
   readonly #isPlanned: boolean;
+  /** true: the master crashes once, and its replicas may be slow */
+  readonly #isOneCrash: boolean;
+  /** the last master, if all servers have ended since its last write */
+  #lastBeforeOutage: RedisServer | undefined;
   /** true: no pod is deleted but by a roll-out that began in a healthy group */
   readonly #awaitsReadiness: boolean;
   readonly #pods = new Map<RedisServer, PodState>();
@@ -78,6 +84,9 @@ export class DataLaws {
     const all = [...(plan.early ?? []), ...plan.faults].filter(({ kind }) => kind !== "raise memory limit");
     this.#isFair = all.every((fault) => isPlanned(fault) || FAIR.has(fault.kind));
     this.#isPlanned = all.every((fault) => isPlanned(fault) || fault.kind === "save in background");
+    const hitsMaster = (fault: Fault): boolean =>
+      fault.kind === "kill master at write" || ("target" in fault && fault.target === "master");
+    this.#isOneCrash = all.every(({ kind }) => CRASHES.has(kind)) && all.filter(hitsMaster).length === 1;
     this.#awaitsReadiness = all.length <= 1 && all.every(({ kind }) => AWAITS_READINESS.has(kind));
   }
 
@@ -101,8 +110,19 @@ export class DataLaws {
     return (this.#hasWaited(pod) || this.#hasVolumes) && !running.some(couldTakeOver);
   }
 
-  /** Checks the laws LAST and SAVED. Called when `server` becomes a master. */
+  /** Checks the law WAITED. */
+  #waitedForVolume(server: RedisServer): void {
+    const last = this.#lastBeforeOutage;
+    this.#lastBeforeOutage = undefined;
+    const newest = last && lastWriteIn(last.disk.head);
+    if (newest === undefined || this.#plan.shape.hasDefaultWait !== true || !this.#hasVolumes) return;
+    if (!contains(server.head, newest))
+      this.#broken("WAITED", `${server.name} was promoted without the writes on the volume of the last master ${last?.name}`);
+  }
+
+  /** Checks the laws LAST, SAVED and WAITED. Called when `server` becomes a master. */
   promoted(server: RedisServer): void {
+    this.#waitedForVolume(server);
     const [oldest] = [...writesOf(this.#emptied?.head)].slice(-1);
     if (oldest !== undefined && this.#group.membership?.hasChosen === false && !writesOf(server.head).has(oldest))
       this.#broken("LAST", `${server.name} has adopted a plain Redis that had lost its data, and nobody was asked`);
@@ -160,10 +180,10 @@ export class DataLaws {
   comparedWithPlainRedis(acknowledged: ReadonlyMap<string, number>, final: Entry): string | undefined {
     const present = writesOf(this.#outages.length === 0 ? undefined : final);
     for (const { at, head, keptUntil } of this.#outages) {
-      const kept = [...writesOf(head)].filter((write) => (acknowledged.get(write) ?? Number.POSITIVE_INFINITY) <= keptUntil);
+      const kept = [...writesOf(head)].filter((write) => acknowledged.has(write) && (acknowledged.get(write) ?? 0) <= keptUntil);
       const missing = kept.filter((write) => !present.has(write));
       if (missing.length > 0)
-        return `${missing.length} of ${kept.length} writes that a plain Redis would have are gone since all servers ended at ${(at / 1000).toFixed(3)} s`;
+        return `${missing.length} of ${kept.length} writes that a plain Redis would have are gone since the last master ended at ${(at / 1000).toFixed(3)} s`;
     }
     return undefined;
   }
@@ -190,7 +210,19 @@ export class DataLaws {
       this.#emptied = server;
     const master = this.#lastMaster;
     if (master === server && pod.ending) this.#lastCopyEnds(server, pod);
-    if (master !== undefined && this.#group.running.length === 0) this.#noteOutage(master);
+    if (master === server && !pod.ending) this.#noteCrash(server);
+    if (master === undefined || this.#group.running.length > 0) return;
+    this.#lastBeforeOutage = master;
+    this.#noteOutage(master);
+  }
+
+  /** A crash may lose what `appendfsync` allows, and no more. */
+  #noteCrash({ head, files, isMaster }: RedisServer): void {
+    const { volume, replicated, fsyncsAlways, shared } = this.#plan.shape;
+    // Handlers that share a node with a lagging replica do not reach the master in time.
+    if (!this.#isOneCrash || shared || !isMaster || !volume || files.aof !== "on" || replicated === true) return;
+    const at = this.#group.world.now;
+    this.#outages.push({ at, head, keptUntil: fsyncsAlways === true ? Number.POSITIVE_INFINITY : at - UNSYNCED_MS });
   }
 
   #noteOutage(master: RedisServer): void {

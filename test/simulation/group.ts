@@ -9,6 +9,7 @@ import { maxLagDefaultS } from "../../model/settings/settings.ts";
 import { type Route, Writer } from "./clients.ts";
 import { ApiServer, type Thing } from "./cluster/api.ts";
 import { EndpointController, NAMESPACE, NodeProxy } from "./cluster/controllers.ts";
+import { noteStop } from "./cluster/data-files.ts";
 import { budgetsAllow } from "./cluster/evictions.ts";
 import { Membership } from "./cluster/membership.ts";
 import { Neighbour } from "./cluster/neighbour.ts";
@@ -151,6 +152,7 @@ export class SimGroup {
       voted: (sentinel, candidate) => this.onVote(sentinel, candidate),
       falseElection: () => this.ledger.falseElection(),
       ending: (server, pod) => {
+        noteStop(server, this.servers);
         if (this.hadNoTime(server, pod)) return;
         orderly.add(server);
         if (pod.part.plain !== true) this.onEnding(server);

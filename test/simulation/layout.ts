@@ -24,6 +24,7 @@ export function podSettings(shape: Shape, service: string): PodSettings {
   return {
     cluster: CLUSTER,
     persistence: shape.persistence,
+    fsyncsAlways: shape.fsyncsAlways === true,
     volume: shape.volume,
     downAfterMs: shape.downAfterMs,
     graceS: graceOf(shape),
@@ -38,7 +39,7 @@ export function podSettings(shape: Shape, service: string): PodSettings {
       [ANNOTATION.downAfter]: `${shape.downAfterMs}ms`,
       [ANNOTATION.failoverTimeout]: `${shape.failoverTimeoutMs}ms`,
       [ANNOTATION.guard]: shape.guard === true ? "enabled" : "disabled",
-      [ANNOTATION.recoveryWait]: "15s",
+      ...(shape.hasDefaultWait === true ? {} : { [ANNOTATION.recoveryWait]: "15s" }),
       ...(shape.plain === true ? { [ANNOTATION.masterService]: service } : {}),
     },
   };

@@ -30,7 +30,7 @@ const HELP = `npm run simulate -- [options]
   --jobs N       threads (default: one for each processor)
   --seed S       only this one, with its log
   --replay FILE  the plan in this file, with its log
-  --keep FILE    where a failing plan is written (default simulation-<seed>.json)
+  --keep FILE    where the plan of --seed, or a failing plan, is written (default simulation-<seed>.json)
   --all          go on after a broken invariant, and print each one
   --hashes FILE  write one line for each seed: the seed and the hash of its log. Equal files prove that a change of the source changed no behaviour`;
 
@@ -54,6 +54,7 @@ async function runOne(): Promise<boolean> {
   const plan = values.replay === undefined ? Number(values.seed) : readPlan(values.replay);
   const verdict = await pool.run(plan, true);
   printLog(verdict);
+  if (values.keep !== undefined) writePlan(values.keep, verdict.plan);
   await pool.end();
   return verdict.broken === "";
 }

@@ -121,9 +121,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "the replica with the oldest data is promoted",
     law: "the freshest replica is promoted",
     plan: "master-dies-while-a-replica-lags.json",
-    changes: [
-      change("handlers/act/promote.ts", "one.redis.offset > highest.redis.offset", "one.redis.offset < highest.redis.offset"),
-    ],
+    changes: [change("handlers/act/promote.ts", "b.redis.offset - a.redis.offset", "a.redis.offset - b.redis.offset")],
   },
   {
     name: "the lowest epoch counts",
@@ -289,7 +287,7 @@ export const MUTANTS: readonly Mutant[] = [
         "one.redis.linkDownMs <= lostFor + FAILOVER.staleReplicaMs",
         "one.redis.offset >= 0",
       ),
-      change("handlers/act/promote.ts", "one.redis.offset > highest.redis.offset", "one.redis.keys < highest.redis.keys"),
+      change("handlers/act/promote.ts", "b.redis.offset - a.redis.offset", "a.redis.keys - b.redis.keys"),
     ],
   },
   {

@@ -4,6 +4,7 @@
  */
 
 import { DOWN_AFTER_DEFAULT_MS } from "../../model/settings/annotation-table.ts";
+import { drawCrash } from "./crash-situations.ts";
 import { drawElectionSituation } from "./election-situations.ts";
 import type { Fault } from "./fault.ts";
 import { drawLastingSituation } from "./lasting-situations.ts";
@@ -42,7 +43,10 @@ const JOINED_MS = 12_000;
  */
 export function drawPlan(seed: number): Plan {
   const refusal = drawHelloRefusal(seed);
-  const drawn = { ...(drawLasting(seed) ?? drawRefused(seed) ?? drawWithLife(seed)), ...(refusal && { refusal }) };
+  const drawn = {
+    ...(drawWithCrash(seed) ?? drawLasting(seed) ?? drawRefused(seed) ?? drawWithLife(seed)),
+    ...(refusal && { refusal }),
+  };
   const stop = drawStop(seed, drawn.shape);
   const plan = withStrangers({ ...drawn, ...(stop && { stop }) });
   return new Random(seed, 23).chance(1 / 3) ? { ...plan, shape: { ...plan.shape, workers: true } } : plan;
@@ -56,6 +60,12 @@ function withStrangers(plan: Plan): Plan {
   const needsPassword = plain === true || plan.faults.some(({ kind }) => kind === "change password");
   const open = random.chance(2 / 3) && !needsPassword;
   return { ...plan, shape: { ...plan.shape, plainStrangers: random.pick(["at once", "at once", "later"] as const), open } };
+}
+
+/** In one run of twenty-five, only the master's append-only file has the last writes. */
+function drawWithCrash(seed: number): Plan | undefined {
+  const random = new Random(seed, 130);
+  return random.chance(1 / 25) ? { seed, ...drawCrash(random, drawShape(random), ARMED_AFTER_MS) } : undefined;
 }
 
 /** One run in twenty loses its master in a half-finished state. */

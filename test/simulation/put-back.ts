@@ -29,7 +29,7 @@ function takeBackup({ running, world }: SimGroup, { backup }: Stop): Backup {
 function putBack({ api, world }: SimGroup, { name, disk }: SimPod, backup: Backup, { way }: Stop): void {
   world.log(name, `gets ${backup.head.keys} keys on its volume, by ${way}`);
   const placed = way === "new PVC" ? `saved:${backup.modifiedAt}` : `copied:${Math.floor(START_TIME_MS + world.now)}`;
-  Object.assign(disk, backup, { copy: undefined, origin: `${placed}:${backup.modifiedAt}` });
+  Object.assign(disk, backup, { copy: undefined, final: undefined, origin: `${placed}:${backup.modifiedAt}` });
   const claim = api.get("persistentvolumeclaims", NAMESPACE, `data-${name}`);
   if (way !== "new PVC" || claim === undefined) return;
   api.remove("persistentvolumeclaims", NAMESPACE, claim.metadata.name);
@@ -70,7 +70,10 @@ export async function stopAndStart(group: SimGroup, stop: Stop | undefined): Pro
   if (stop.isEmptied) for (const writer of writers) writer.deleteShare = 1;
   await until(() => false, WORK_MS);
   const sizes = new Map(group.workloads.filter(({ part }) => part.redis).map((workload) => [workload, workload.replicas]));
-  const writtenBefore = writers.flatMap(({ acknowledged }) => [...acknowledged].filter(([, at]) => at > world.now - WORK_MS));
+  // A client can stay connected to a stranger that has got a former master's address. Those writes never reached the group.
+  const isRecent = ([write, at]: [string, number]): boolean =>
+    at > world.now - WORK_MS && !group.strangers?.misdirected.has(write);
+  const writtenBefore = writers.flatMap(({ acknowledged }) => [...acknowledged].filter(isRecent));
   for (const workload of sizes.keys()) workload.scale(0);
   await until(() => group.pods.length === 0);
   if (stop.deletesService) group.api.remove("services", NAMESPACE, SERVICE);
@@ -79,8 +82,10 @@ export async function stopAndStart(group: SimGroup, stop: Stop | undefined): Pro
   if (!isUntouched) putBack(group, pod, backup, stop);
 
   let served: Entry | undefined;
-  group.ledger.onPromotion = ({ head }) => {
+  let isReplayed = false;
+  group.ledger.onPromotion = ({ head, replid2 }) => {
     served ??= head;
+    isReplayed ||= group.store.replays.has(replid2);
   };
   for (const [workload, replicas] of sizes) workload.scale(replicas);
   await until(() => served !== undefined || group.halted !== undefined);
@@ -90,6 +95,7 @@ export async function stopAndStart(group: SimGroup, stop: Stop | undefined): Pro
   }
   await until(() => unwell(group) === undefined);
   if (served === undefined || unwell(group) !== undefined) return `not well after the stop: ${unwell(group)}`;
+  if (isUntouched && isReplayed) return "the archive has replaced volumes that nobody has touched";
   const kept = writesOf(served);
   const isRight = isUntouched ? writtenBefore.every(([write]) => kept.has(write)) : haveSameKeys(served, backup.head);
   return isRight ? undefined : `the group has started with ${served.keys} keys, which a plain Redis would not have (${stop.way})`;

@@ -49,6 +49,10 @@ export interface Shape {
   readonly queue?: "grows" | "often empty";
   /** a StatefulSet has `podManagementPolicy: OrderedReady`; default: Parallel */
   readonly ordered?: boolean;
+  /** an append-only file has `appendfsync always`; default: everysec */
+  readonly fsyncsAlways?: boolean;
+  /** the user has set no `recovery-wait`; default: 15 s, which keeps a run short */
+  readonly hasDefaultWait?: boolean;
 }
 
 export const graceOf = ({ graceS = 30 }: Shape): number => graceS;

@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HELD, MAX_LAG } from "../../../handlers/model/hold.ts";
 import { flatFields } from "../../../handlers/observe/replies.ts";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
+import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../../model/servers/guard.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
 import { GUARD } from "../../../model/timing.ts";
 import type { SentinelFile } from "../servers/sentinel.ts";
@@ -127,6 +128,7 @@ export class Watcher {
       this.#fact = "";
       return;
     }
+    if (!isPlaceholder(ip)) await this.#restorePriority();
     await this.#ask();
     const named = this.#best?.ip;
     if (named === undefined) this.#fact = "";
@@ -135,6 +137,15 @@ export class Watcher {
       else this.#fact = "";
     } else if (named === ip) this.#fact = "";
     else await this.#attach(named);
+  }
+
+  async #restorePriority(): Promise<void> {
+    const pod = this.#pod;
+    if (!this.#restored || pod.lastingFiles !== "aof") return;
+    const values = flatFields(await own(pod, "CONFIG", "GET", "replica-priority", GUARD_REPORT_PARAMETER));
+    const standing = parseGuardReport(values.get(GUARD_REPORT_PARAMETER) ?? "")?.standing ?? "good";
+    if (values.get("replica-priority") === "0" && standing === "good" && (await handlersAreAway(pod)))
+      await own(pod, "CONFIG", "SET", "replica-priority", "100");
   }
 
   async #protectWrites(role: string): Promise<void> {

@@ -146,6 +146,7 @@ export class Containers {
         "min-replicas-to-write": String(pod.leastReplicas ?? 0),
         "min-replicas-max-lag": String(pod.maxLagS),
         "replica-priority": "0",
+        ...(disk.kind === "aof" && { appendfsync: this.#shared.settings.fsyncsAlways === true ? "always" : "everysec" }),
       };
       const server = this.#run(site, proc, parameters, replicaof, defersLoad);
       if (defersLoad) {

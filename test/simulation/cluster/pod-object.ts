@@ -22,6 +22,7 @@ export interface PodSettings {
   /** the name of the group */
   readonly cluster: string;
   readonly persistence: "none" | "rdb" | "aof";
+  readonly fsyncsAlways?: boolean;
   /** true: the data is on a volume; false: it is in the container */
   readonly volume: boolean;
   readonly downAfterMs: number;

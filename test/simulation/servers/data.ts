@@ -86,6 +86,8 @@ export interface Disk {
   modifiedAt: number;
   /** of data that was put back: the field `origin` of the boot report */
   origin?: string;
+  /** after an orderly stop: the field `final` of the boot report */
+  final?: string | undefined;
   /** beside an append-only file: the snapshot that the server last received from a master */
   copy?: { readonly head: Entry; readonly beganAt: number } | undefined;
 }

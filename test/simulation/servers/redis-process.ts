@@ -209,7 +209,7 @@ export abstract class RedisProcess extends Server {
     if (!this.paused) this.resume();
     this.followers.refresh();
     this.following.cron();
-    // The model uses `appendfsync everysec`, so the append-only file is written once a second.
+    // With `appendfsync everysec`, the append-only file is written once a second.
     this.files.append();
   }
 

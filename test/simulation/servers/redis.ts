@@ -75,6 +75,7 @@ export class RedisServer extends RedisProcess {
     if (this.paused) return LATER;
     if (deleted?.length === 0) return 0;
     this.feed(WRITE_BYTES, write, deleted);
+    if (this.parameters.get("appendfsync") === "always") this.files.append();
     this.lastWriteAt = this.proc.world.now;
     this.onWrite(write, this.head);
     return deleted?.length ?? "OK";
