@@ -35,6 +35,8 @@ export interface Fault {
   readonly anyMaster?: boolean;
   /** If true, the sentinels refuse the hello message of redis-ha. The other solutions skip the fault. */
   readonly withoutHello?: boolean;
+  /** If true, the servers have `appendfsync always`, and the master must stay. It is compared only with a plain Redis. */
+  readonly alwaysFsync?: boolean;
 }
 
 const kubectl = async ({ stack }: Victim, ...args: string[]): Promise<void> => {
@@ -147,6 +149,7 @@ const withoutHello = (fault: Fault): Fault => ({ ...fault, what: `${fault.what},
 
 export const FAULTS: Readonly<Record<string, Fault>> = {
   ...PLAIN,
+  "kill9-always": { ...PLAIN.kill9, what: "kill -9 with `appendfsync always`", anyMaster: true, alwaysFsync: true },
   "kill9-no-hello": withoutHello(PLAIN.kill9),
   "delete-no-hello": withoutHello(PLAIN.delete),
 };

@@ -21,7 +21,7 @@ import { writeTable } from "./table.ts";
 import { installCommit, memoryText } from "./versions.ts";
 
 const FORCED = "forced";
-const SOLUTIONS: readonly Solution[] = ["redis-ha", "sentinel", "haproxy"];
+const SOLUTIONS: readonly Solution[] = ["redis-ha", "sentinel", "haproxy", "plain"];
 const NODES = 4;
 
 const values = readOptions("bench:failover", "Measures the gap and the lost writes of each fault, beside other solutions.", {
@@ -49,6 +49,8 @@ if (unknown.length > 0)
   throw new Error(`--only ${unknown.join(",")}: unknown fault; use ${Object.keys(FAULTS).join(", ")}, ${FORCED}`);
 if (values.before !== undefined && values.append) throw new Error("--before does not go with --append");
 const solutions = values.solutions.split(",");
+const withFsync = names.filter((name) => FAULTS[name]?.alwaysFsync === true);
+const usual = names.filter((name) => !withFsync.includes(name));
 // --before starts a second cluster, which would slow down the other solutions and the forced failovers.
 if (values.before !== undefined && (values.solutions !== "redis-ha" || names.includes(FORCED)))
   throw new Error(`--before needs --solutions redis-ha, and does not go with --only ${FORCED}`);
@@ -101,14 +103,14 @@ const startedAt = performance.now();
 try {
   const present = await open(values.cluster);
   const { site } = present;
-  if (solutions.includes("redis-ha")) {
+  if (solutions.includes("redis-ha") && usual.length > 0) {
     const stack = await site.redisHaStack();
     const compared: Measured[] = [{ ...present, stack }];
     if (values.before !== undefined) {
       const earlier = await open(`${values.cluster}-old`, values.before);
       compared.push({ ...earlier, stack: await earlier.site.redisHaStack() });
     }
-    await measure(compared, runs);
+    await measure(compared, usual, runs);
     for (const one of compared) say(await memoryText(one.site.k8s, one.cluster).catch(messageOf));
     if (names.includes(FORCED)) {
       await stack.refuseHellos(false);
@@ -120,10 +122,21 @@ try {
       );
     }
   }
-  const others = solutions.filter((solution) => solution !== "redis-ha");
-  if (others.length > 0 && names.some((name) => name !== FORCED) && !stopping) {
+  const hasRivals = solutions.includes("sentinel") || solutions.includes("haproxy");
+  if (hasRivals && usual.some((name) => name !== FORCED) && !stopping) {
     await site.close();
-    await measure([{ ...present, stack: await site.sentinelStack() }], sentinelRuns);
+    await measure([{ ...present, stack: await site.sentinelStack() }], usual, sentinelRuns);
+  }
+  if (withFsync.length > 0 && !stopping) {
+    await site.close();
+    const stacks: Stack[] = [];
+    if (solutions.includes("redis-ha")) stacks.push(await site.redisHaStack({ alwaysFsync: true }));
+    if (solutions.includes("plain")) stacks.push(await site.plainStack());
+    await measure(
+      stacks.map((stack) => ({ ...present, stack })),
+      withFsync,
+      runs,
+    );
   }
 } finally {
   writeResults(values.json, results);
@@ -168,9 +181,9 @@ async function open(cluster: string, before?: string): Promise<Version> {
  * Causes each fault `count` times. Alternates between the versions, so that changes in the machine's speed affect both
  * versions equally.
  */
-async function measure(compared: readonly Measured[], count: number): Promise<void> {
+async function measure(compared: readonly Measured[], faults: readonly string[], count: number): Promise<void> {
   for (const { stack } of compared) await untilWhole(stack, "at the start");
-  for (const name of names) {
+  for (const name of faults) {
     const fault = FAULTS[name];
     if (fault === undefined) continue;
     if (fault.withoutHello === true && !compared.every(({ stack }) => stack instanceof RedisHaStack)) continue;

@@ -35,13 +35,23 @@ export interface Variant {
   readonly durable?: boolean;
   /** the servers accept DEBUG; needs Redis 7 or newer */
   readonly debug?: boolean;
+  /** the servers have the settings of ALWAYS_FSYNC */
+  readonly alwaysFsync?: boolean;
 }
+
+export const ALWAYS_FSYNC = {
+  container: { args: ["--appendonly", "yes", "--appendfsync", "always"], volumeMounts: [{ name: "data", mountPath: "/data" }] },
+  volumes: [{ name: "data", emptyDir: {} }],
+};
 
 /**
  * Returns the quickstart's Deployment with one pod per node. The anti-affinity ignores pods of other revisions, so that
  * a roll-out can put a new pod on a node that still runs an old pod.
  */
-export function manifestOf(image: string, { smallDisk = false, durable = false, debug = false }: Variant = {}): string {
+export function manifestOf(
+  image: string,
+  { smallDisk = false, durable = false, debug = false, alwaysFsync = false }: Variant = {},
+): string {
   const manifest = parse(readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8")) as Manifest;
   const { spec } = manifest;
   const apart = { labelSelector: spec.selector, matchLabelKeys: ["pod-template-hash"], topologyKey: "kubernetes.io/hostname" };
@@ -49,9 +59,11 @@ export function manifestOf(image: string, { smallDisk = false, durable = false, 
   for (const container of spec.template.spec.containers) {
     container.image = image;
     if (debug) container.args = ["--enable-debug-command", "yes"];
+    if (alwaysFsync) Object.assign(container, ALWAYS_FSYNC.container);
     if (smallDisk) container.volumeMounts = [{ name: "data", mountPath: "/data" }];
   }
   if (durable) spec.template.metadata.annotations[ANNOTATION.durability] = "replicated";
+  if (alwaysFsync) spec.template.spec.volumes = ALWAYS_FSYNC.volumes;
   if (smallDisk) spec.template.spec.volumes = [{ name: "data", emptyDir: { medium: "Memory", sizeLimit: "48Mi" } }];
   return stringify(manifest, { version: "1.1" });
 }

@@ -66,6 +66,7 @@ export async function sample(stack: Stack, name: string, fault: Fault, writers: 
   const wholeMs = Date.now() - faultAt;
   await untilServed(stack);
   const after = await stack.master();
+  if (fault.alwaysFsync === true && after.pod !== before.pod) throw new Error(`${after.pod} has replaced ${before.pod}`);
   const timeline = after.pod === before.pod ? undefined : await stack.steps(new Date(faultAt).toISOString());
   const steps = stepsSince(faultAt, timeline);
   const seen = await Promise.all(stack.paths.map(async (path) => ({ path, window: await path.client.stopWriters() })));

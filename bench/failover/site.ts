@@ -9,6 +9,7 @@ import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k
 import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";
 import { untilWebhookAnswers } from "../../test/e2e/lib/installation.ts";
+import { PlainStack } from "./plain-stack.ts";
 import { RedisHaStack, type Variant } from "./redis-ha-stack.ts";
 import { SentinelStack } from "./sentinel-stack.ts";
 
@@ -67,6 +68,14 @@ export class Site {
     const sentinelStack = new SentinelStack(this.k8s, namespace, this.cluster, { sentinel, haproxy });
     await sentinelStack.deploy(this.image, this.clientNode);
     return sentinelStack;
+  }
+
+  async plainStack(): Promise<PlainStack> {
+    const namespace = await this.#namespace("plain");
+    const client = await ClientPod.start(this.k8s, namespace, "client", this.clientNode);
+    const stack = new PlainStack(this.k8s, namespace, this.cluster, client);
+    await stack.deploy(this.image);
+    return stack;
   }
 
   /** Prints the information that explains a failed run. */

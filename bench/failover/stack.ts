@@ -8,8 +8,9 @@ import type { K8s } from "../../scripts/driver/k8s.ts";
  * - "redis-ha": this project.
  * - "sentinel": plain Sentinel. The clients ask the sentinels for the master.
  * - "haproxy": plain Sentinel. The clients connect through HAProxy.
+ * - "plain": one Redis, for the faults with `alwaysFsync`.
  */
-export type Solution = "redis-ha" | "sentinel" | "haproxy";
+export type Solution = "redis-ha" | "sentinel" | "haproxy" | "plain";
 
 /** One client and its path to the master. */
 export interface ClientPath {

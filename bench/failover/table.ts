@@ -12,6 +12,7 @@ const NAMES: Readonly<Record<Solution, string>> = {
   "redis-ha": "redis-ha",
   sentinel: "tuned Sentinel",
   haproxy: "haproxy in front",
+  plain: "one plain Redis",
 };
 
 /** Replaces the text between the markers BEGIN and END in `file` with one short table, and prints the details. */
