@@ -65,7 +65,9 @@ export function podObject(made: {
       spec: { nodeName: made.node, containers: [{ name: "redis", ports: [{ containerPort: REDIS_PORT }], ...resources }] },
       status: { phase: "Pending", conditions: [] },
     };
-  const mounts = claim === undefined ? [] : [{ name: "data", mountPath: "/data" }];
+  const hasVolume = claim !== undefined || (settings.volume && part.redis);
+  const mounts = hasVolume ? [{ name: "data", mountPath: "/data" }] : [];
+  const source = claim === undefined ? { emptyDir: {} } : { persistentVolumeClaim: { claimName: claim } };
   const password = { name: ENV.password, valueFrom: { secretKeyRef: { name: secretName(settings.cluster), key: SECRET_KEY } } };
   const env = [
     { name: ENV.cluster, value: settings.cluster },
@@ -101,7 +103,7 @@ export function podObject(made: {
       terminationGracePeriodSeconds: settings.graceS,
       ...(part.redis ? { readinessGates: [{ conditionType: IN_SYNC_GATE }] } : {}),
       containers: [{ name: "redis", command: [command], env, volumeMounts: mounts, ...resources }, ...archiver],
-      volumes: claim === undefined ? [] : [{ name: "data", persistentVolumeClaim: { claimName: claim } }],
+      volumes: hasVolume ? [{ name: "data", ...source }] : [],
     },
     status: { phase: "Pending", conditions: [] },
   };
