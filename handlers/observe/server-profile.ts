@@ -7,7 +7,7 @@ import { copyOf } from "../../model/text/short.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import { beforeTuning } from "../model/sync-tuning.ts";
 import type { Link } from "../redis/link.ts";
-import { unknownKinds } from "./acl-list.ts";
+import { isOpenToAll, unknownKinds } from "./acl-list.ts";
 import { COMMAND_COUNTS, runTimeChanges } from "./command-counts.ts";
 import { isRefusal } from "./refusal.ts";
 import { flatFields, infoFields } from "./replies.ts";
@@ -41,6 +41,7 @@ export async function readProfile(link: Link, redis: RedisUp, tuning: Tuning): P
       unknownKinds: Array.isArray(list) ? unknownKinds(list) : [],
       modules: Array.isArray(modules) ? modules.slice(0, MAX.modules).flatMap(moduleOf) : undefined,
       changed: runTimeChanges(counts, ownSets),
+      showsPassword: all && (all.get("requirepass") ?? "") !== "" && Array.isArray(list) && !isOpenToAll(list),
       hasConfigFile: configFile !== undefined || report?.hasConfigFile === true,
       configFile: configFile && printable(configFile),
       named: report?.named,

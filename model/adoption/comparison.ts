@@ -40,6 +40,8 @@ export interface ServerProfile {
   readonly modules: readonly Module[] | undefined;
   /** whether clients may have changed these since the server started */
   readonly changed: { readonly settings: boolean; readonly users: boolean; readonly modules: boolean };
+  /** whether CONFIG GET shows a password of the user `default` */
+  readonly showsPassword?: boolean | undefined;
   readonly hasConfigFile: boolean;
   /** the path of that file; only a plain Redis shows it */
   readonly configFile: string | undefined;

@@ -1,5 +1,6 @@
 /** The catalogue of advice: `ADVICE.NAME(facts)` returns a piece with its text and its commands. */
 
+import { ON_ACCESS } from "./access.ts";
 import { ON_ADOPTION } from "./adoption.ts";
 import type { Advice, Piece } from "./advice.ts";
 import { ON_DATA } from "./data.ts";
@@ -30,6 +31,7 @@ export const PIECES = {
   ...ON_REFUSALS,
   ...ON_ADOPTION,
   ...ON_SECRETS,
+  ...ON_ACCESS,
   ...ON_PASSWORD_STEPS,
   ...ON_SERVERS,
   ...ON_SERVICES,

@@ -36,7 +36,7 @@ export function serverOf({ group, outsiders }: GroupFacts, pod: string): Advised
 }
 
 /** The client asks for a password, because the API server logs the arguments of `kubectl exec`. */
-function onServer({ group: { namespace, cluster }, pod, plain }: AdvisedServer, words: string): Wording {
+export function onServer({ group: { namespace, cluster }, pod, plain }: AdvisedServer, words: string): Wording {
   if (plain === undefined) return command(shell`redis-ha cli ${namespace}/${cluster} --pod ${pod} --`, words);
   const { container, open, hasTls, port, isValkey } = plain;
   const parts = [

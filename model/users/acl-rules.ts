@@ -71,3 +71,14 @@ export const withoutRemovedCommands = (rules: string): string =>
   wordsOf(rules)
     .filter((word) => !OF_REMOVED_COMMANDS.test(word))
     .join(" ");
+
+/** Whether the user or one of its selectors may run a subcommand that is in the categories admin, dangerous and slow. */
+function allows(rules: string, command: string, subcommand: string): boolean {
+  const names = ["@all", "@admin", "@dangerous", "@slow", command, `${command}|${subcommand}`];
+  const lastRule = (part: string): string | undefined => bareWordsOf(part).findLast((word) => names.includes(word.slice(1)));
+  return rules.split(" (").some((part) => lastRule(part)?.startsWith("+"));
+}
+
+/** Whether CONFIG GET gives this user more rights than it could give itself. docker/boot/access.sh has the same rule. */
+export const mayReadPassword = (rules: string): boolean =>
+  loginOf(rules).includes("on") && allows(rules, "config", "get") && !allows(rules, "acl", "setuser");

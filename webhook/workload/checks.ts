@@ -12,6 +12,7 @@ import { oneNodeWarnings } from "./one-node.ts";
 import { checkPasswordStep, passwordStepWarnings } from "./password-steps.ts";
 import { probeLoginWarnings } from "./probe-login.ts";
 import { checkRelease } from "./release-tag.ts";
+import { checkRestrictions } from "./restrictions.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
 import type { Transition, WorkloadChange } from "./transition.ts";
@@ -53,6 +54,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "object", errors: ({ change }) => checkSelector(change.workload) },
   { on: ALL, about: "object", errors: ({ pod }) => pod.errors },
   { on: ALL, about: "object", errors: ({ change, context }) => releaseErrors(change, context) },
+  { on: ALL, about: "object", errors: ({ change }) => checkRestrictions(change) },
   { on: ALL, about: "object", errors: volumeErrors },
   { on: UPDATES, about: "change", errors: ({ adoption }) => adoption.errors },
   { on: UPDATES, about: "change", errors: ({ settings }) => settings.errors },

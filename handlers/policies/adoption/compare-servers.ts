@@ -9,7 +9,7 @@
 import type { Attempt, ComparisonResult, Difference, ServerProfile, Verdict } from "../../../model/adoption/comparison.ts";
 import { isShared } from "../../../model/servers/shared-settings.ts";
 import { declarationOf, isNamed } from "../../../model/servers/start-checksums.ts";
-import { areAlike, haveSameLogin, recomputesCommands, withLoginOf } from "../../../model/users/acl-rules.ts";
+import { areAlike, haveSameLogin, mayReadPassword, recomputesCommands, withLoginOf } from "../../../model/users/acl-rules.ts";
 import { DEFAULT_USER, type UserChange, userChanges } from "../../../model/users/acl-users.ts";
 import { isSecretSetting } from "../../model/hidden-settings.ts";
 import { isFormerDefault, isGroupDefault, isOwnSetting } from "./expected-differences.ts";
@@ -209,12 +209,19 @@ function differingUsers(pair: ServerPair): Difference[] {
         ? ofDeclaredUser(pair, change)
         : ({ kind: "user", ...change, verdict: "carry" } as const);
       if (user === undefined) return [];
+      if (wouldReadPassword(pair, change)) return [{ ...user, verdict: "block", refusal: READS_PASSWORD }];
       const attempt = pair.attemptOf(user);
       if (attempt?.refusal === undefined) return attempt === undefined ? [user] : [];
       // Clients can log in as `default` in any case: it only keeps more permissions than it had.
       return [{ ...user, verdict: change.name === DEFAULT_USER ? "report" : "block", refusal: attempt.refusal }];
     });
 }
+
+export const READS_PASSWORD = "in a group, CONFIG GET would show it the password of the user default";
+
+/** The boot script has checked the declared users. */
+const wouldReadPassword = ({ old, next }: ServerPair, { name, rules = "" }: UserChange): boolean =>
+  old.showsPassword === false && next.showsPassword === true && name !== DEFAULT_USER && mayReadPassword(rules);
 
 /**
  * A user that the new server declares keeps its declared commands, if the old server prints commands in words that mean

@@ -65,6 +65,18 @@ const withVariable = (value: string): Partial<ServerProfile> => ({
 test.each<[string, ServerPair, string[]]>([
   ["a setting that nobody knows", pairOf(server({ "new-thing": "1" }), server({ "new-thing": "2" })), ["carry new-thing"]],
   ["redis-ha's own", pairOf(server({ "protected-mode": "yes" }), server({ "protected-mode": "no" })), []],
+  ...(
+    [
+      ["on #a -@all +info +config|get", false, "block"],
+      ["on #a -@all +info +config|get", true, "carry"],
+      ["on #a +@all -@dangerous", false, "carry"],
+      ["on #a +@all", false, "carry"],
+    ] as const
+  ).map(([rules, showsPassword, verdict]): [string, ServerPair, string[]] => [
+    `a user with ${rules}, if CONFIG GET has shown the password: ${showsPassword}`,
+    pairOf(server({}, { users: new Map([["job", rules]]), showsPassword }), server({}, { showsPassword: true })),
+    [`${verdict} job`],
+  ]),
   ["a smaller backlog", pairOf(server({ "repl-backlog-size": "9" }), server({ "repl-backlog-size": "10" })), []],
   [
     "a larger backlog",
