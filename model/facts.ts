@@ -88,6 +88,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly restarts: number;
   /** the last error message of the container that runs Redis, or Sentinel for role sentinel (handlers/watch/last-error.ts) */
   readonly lastError?: string;
+  /** its boot script has refused a configuration that only a running group may have, and it lacks MARK.groupRuns */
+  readonly wasTakenForNew?: true;
   /** absent: the scheduler and the kubelet name nothing that keeps the pod from being ready */
   readonly obstacle?: Obstacle;
   /** the pod's eviction, or else the last kill of one of its servers */

@@ -75,6 +75,8 @@ export const MARK = {
    * the downward API.
    */
   sentinelSlot: `${PREFIX}sentinel-slot`,
+  /** The handlers write this on a pod whose boot script has taken a running group for a new one (docker/boot/access.sh). */
+  groupRuns: `${PREFIX}group-runs`,
   /**
    * The handlers write the last confirmed master on the master Service (JSON MasterRecord). In a new group the record
    * first names a pod that is chosen but not confirmed yet (`isClaim` in reasons.ts).

@@ -10,7 +10,7 @@ import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
 import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./servers/full-sync-actions.ts";
 import type { UserChange } from "./users/acl-users.ts";
-import type { ChangePasswordAction, SettlePasswordsAction } from "./users/passwords.ts";
+import type { ChangePasswordAction, SettlePasswordsAction, SpreadPasswordAction } from "./users/passwords.ts";
 import type { SetUsersAction } from "./users/separate-users.ts";
 import type { JoinedClaims } from "./volumes/joined-claims.ts";
 import type { MoveRecord } from "./workloads/survival.ts";
@@ -291,6 +291,8 @@ export interface MarkPodAction {
   readonly givenUp?: boolean;
   /** the new value of the condition MAY_END */
   readonly mayEnd?: boolean;
+  /** sets MARK.groupRuns */
+  readonly groupRuns?: true;
 }
 
 /** Updates the master Service's annotations: sets or clears the reason for a halt, and removes finished requests. */
@@ -412,6 +414,7 @@ export type Action =
   | SetUsersAction
   | ChangePasswordAction
   | SettlePasswordsAction
+  | SpreadPasswordAction
   | CarryOverAction
   | MonitorAction
   | HelloAction

@@ -3,11 +3,12 @@
 import { listsPort, selectsWorkload } from "../../handlers/owned/master-service.ts";
 import { servesThrough } from "../../handlers/owned/other-pods.ts";
 import { leftOutMessage } from "../../handlers/policies/adoption/left-out-services.ts";
-import { isForWriting, SELECTS_OTHERS } from "../../handlers/policies/services/wanted.ts";
+import { SELECTS_OTHERS } from "../../handlers/policies/services/wanted.ts";
 import { userService } from "../../handlers/service/user-service.ts";
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";
+import { isForWriting } from "../../model/adoption/services.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/names.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";

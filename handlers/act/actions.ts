@@ -25,6 +25,7 @@ import { markRestoration, order, replicate, stopWrites, unmonitor } from "./rest
 import { route } from "./route-service.ts";
 import { forget, giveSlot, hello, monitor, restartSentinel, sentinelFailover, setSentinel } from "./sentinel-commands.ts";
 import { setUsers } from "./set-users.ts";
+import { spreadPassword } from "./spread-password.ts";
 import { copy } from "./sync-with-plain.ts";
 
 type Kind = Action["kind"];
@@ -76,6 +77,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   "stop-writes": { run: stopWrites, phase: "first", changesRoles: true, retry: "next-round" },
   // Not `parallel`: the other actions give the new password to sentinels and replicas.
   "settle-passwords": { run: settlePasswords, phase: "first", changesRoles: false, retry: "next-round" },
+  "spread-password": { run: spreadPassword, phase: "first", changesRoles: false, retry: "next-round" },
 
   "change-password": { run: changePassword, phase: "parallel", changesRoles: false, retry: "next-round" },
   "restore-record": { run: restoreRecord, phase: "parallel", changesRoles: false, retry: "next-round" },

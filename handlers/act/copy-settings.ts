@@ -1,4 +1,4 @@
-/** Copies to a replica the settings that were changed on its master with CONFIG SET. */
+/** Copies to a server the settings that were changed on another one with CONFIG SET. */
 import type { CopySettingsAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { LinkError } from "../redis/calls.ts";
@@ -21,7 +21,7 @@ export async function copySettings(context: ActContext, action: CopySettingsActi
   }
   context.links.readSettingsAgain(member.pod.uid);
   if (set.length > 0)
-    context.say(REASON.SettingsCopied, `${member.pod.name} got the settings of the master ${from.pod.name}: ${set.join(", ")}`);
+    context.say(REASON.SettingsCopied, `${member.pod.name} got the settings of ${from.pod.name}: ${set.join(", ")}`);
   return DONE;
 }
 
@@ -29,6 +29,6 @@ function noteRefusal(context: ActContext, { from, member }: CopySettingsAction, 
   context.links.ignoreSetting(member.pod.uid, name);
   context.say(
     REASON.SettingRefused,
-    `${member.pod.name} refuses the setting ${name} of the master ${from.pod.name}: ${error.message}. If ${member.pod.name} becomes the master, the group loses this setting`,
+    `${member.pod.name} refuses the setting ${name} of ${from.pod.name}: ${error.message}. If ${member.pod.name} becomes the master, the group loses this setting`,
   );
 }

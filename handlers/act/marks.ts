@@ -31,7 +31,8 @@ export async function patched(what: string, work: Promise<unknown>): Promise<Act
 }
 
 /** Writes through the subresource `pods/status`, which can change labels and annotations, but not the spec. */
-export async function markPod(context: ActContext, { pod, role, inSync, givenUp, mayEnd }: MarkPodAction): Promise<ActResult> {
+export async function markPod(context: ActContext, action: MarkPodAction): Promise<ActResult> {
+  const { pod, role, inSync, givenUp, mayEnd, groupRuns } = action;
   const marked = role && { labels: { [LABEL.role]: role }, annotations: { [DELETION_COST]: COST[role] } };
   // Without its role label, the pod leaves the replicas' Service. The readiness gate would need the pod's kubelet.
   const unmarked = givenUp && pod.hasRedis && { labels: { [LABEL.role]: null }, annotations: { [DELETION_COST]: null } };
@@ -48,7 +49,7 @@ export async function markPod(context: ActContext, { pod, role, inSync, givenUp,
       // This patch merges conditions by type, so the kubelet's conditions stay.
       contentType: "application/strategic-merge-patch+json",
       body: {
-        metadata: { uid: pod.uid, ...marked, ...unmarked },
+        metadata: { uid: pod.uid, ...marked, ...unmarked, ...(groupRuns && { annotations: { [MARK.groupRuns]: "true" } }) },
         ...(conditions.length === 0 ? {} : { status: { conditions } }),
       },
     }),

@@ -16,6 +16,7 @@ import { LoginsReader } from "../observe/logins-reader.ts";
 import { SentinelHints } from "../observe/sentinel-hints.ts";
 import { unusable } from "../owned/master-service.ts";
 import { leavingMaster } from "../policies/workloads/leaving.ts";
+import { passwordSecretOf } from "../secrets/password-secret.ts";
 import { SecretUsersReader } from "../secrets/secret-users.ts";
 import { userServices } from "../service/user-service.ts";
 import type { GroupNotifier } from "../shared/notifier.ts";
@@ -168,6 +169,9 @@ export class Observer {
 
   async #readPasswords(members: readonly MemberFact[], { memory, state }: Before): Promise<PasswordFacts> {
     const { passwords } = this.#parts.objects;
+    const runTimePassword = this.#reviewRunTimePassword(members);
+    // An orderly change would let the servers accept the former password again.
+    if (runTimePassword !== undefined) return { runTimePassword };
     const loginsPending = this.areLoginsPending(memory, members);
     // In the round that finds the master lost, the failover comes first.
     const mayAsk = !this.#hasJustLostMaster() && passwords.store(state === "ok" || state === "degraded");
@@ -175,6 +179,22 @@ export class Observer {
     const hashes = change === undefined ? [] : [change.wanted, ...change.others];
     const servers = mayAsk && change !== undefined ? await this.#logins.read(members, hashes, memory.password) : undefined;
     return { loginsPending, passwordProblem: passwords.problem, passwordChange: change && { ...change, servers } };
+  }
+
+  #reviewRunTimePassword(members: readonly MemberFact[]): PasswordFacts["runTimePassword"] {
+    const { objects, options } = this.#parts;
+    const { wanted, inUse, others } = objects.passwords;
+    const { runTimePassword } = this.links;
+    runTimePassword.review(
+      members.map(({ pod }) => pod),
+      wanted,
+      options.source.leading(),
+    );
+    this.links.usePasswords(inUse, others);
+    const { set } = runTimePassword;
+    if (set === undefined) return undefined;
+    const secret = wanted === undefined ? undefined : passwordSecretOf(options.group, options.source.settings());
+    return { isEmpty: set.text === "", secret, isInSecret: wanted !== undefined && set.text === wanted };
   }
 
   #hasJustLostMaster(): boolean {

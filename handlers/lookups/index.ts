@@ -36,7 +36,7 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   scale: lookUpScale,
   // While pods declare different ACL users: is that a rollout or a rollback?
   currentRevision: lookUpCurrentRevision,
-  // While the password is optional, or logins are refused after that: which command takes the next step?
+  // While the password is optional or set at run time, or logins are refused after a step: which command takes the next step?
   passwordWorkloads: lookUpPasswordWorkloads,
   // While logins are refused: whose?
   refusedLogins: lookUpRefusedLogins,

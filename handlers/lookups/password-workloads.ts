@@ -29,7 +29,8 @@ export function lookUpPasswordWorkloads({
   }
 
   return (facts, memory) => {
-    const isNeeded = facts.settings.authOptional === true || refusesSinceOpen(facts.at, memory.refusals);
+    const isNeeded =
+      facts.settings.authOptional === true || facts.runTimePassword !== undefined || refusesSinceOpen(facts.at, memory.refusals);
     if (!isNeeded) return lookup.of(undefined);
     // Each step brings pods of a new revision.
     const revisions = new Set(facts.members.map(({ pod }) => pod.revision));

@@ -22,7 +22,7 @@ export function lookUpRefusedLogins({
     if (!mayReportLogins(facts.at, memory.refusals)) return lookup.of(undefined);
     const uids = redisUp(facts).map(({ member }) => member.pod.uid);
     const read = async (): Promise<RefusedLogin[]> =>
-      (await Promise.all(uids.map(readAclLog))).flatMap((reply) => refusedLoginsIn(reply, Date.now()));
+      (await Promise.all(uids.map(readAclLog))).flatMap((reply) => refusedLoginsIn(reply, facts.wallTime));
     // Each new count makes another Event, so the log is read seldom.
     return lookup.of({ occasion: "", maxAgeMs: LOGINS.reportedMs, read });
   };

@@ -17,6 +17,7 @@ import type { Credential, UserCredential } from "../redis/redis-client.ts";
 import { listen, type SentinelEvent } from "../redis/sentinel-events.ts";
 import { ArchiverReader } from "./archiver-reader.ts";
 import { helloCheckOf } from "./hello-check.ts";
+import { RunTimePassword } from "./logins-run-time.ts";
 import { OutsiderLink } from "./outsider-link.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
 import { flatFields, redisFact } from "./replies.ts";
@@ -62,6 +63,7 @@ interface Options extends Pick<LinkOptions, "cpu" | "replies"> {
 }
 
 export class GroupLinks {
+  readonly runTimePassword = new RunTimePassword();
   readonly #members = new Map<string, Member>();
   readonly #outsiders = new Map<string, Outsider>();
   readonly #options: Options;
@@ -101,8 +103,9 @@ export class GroupLinks {
 
   /** Sets the passwords of `sync`. */
   usePasswords(password: string | undefined, others: readonly string[]): void {
-    this.#password = password;
-    this.#passwords = password === undefined ? others : [password, ...others];
+    const set = this.runTimePassword.set?.text;
+    this.#password = set === undefined ? password : set || undefined;
+    this.#passwords = [...new Set([this.#password, password, ...others].filter((one) => one !== undefined))];
   }
 
   /**
@@ -353,6 +356,7 @@ export class GroupLinks {
       events: pod.hasSentinel ? listen({ ...common, port: SENTINEL_PORT, onEvent: this.#options.onEvent }) : undefined,
       settings: new SettingsReader(),
       users: new UsersReader(),
+      runTimePassword: this.runTimePassword,
       lastRedis: undefined,
       missedAt: {},
       orphanSince: undefined,

@@ -15,6 +15,7 @@ import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
 import type { ArchiverReader } from "./archiver-reader.ts";
 import { withLastWrite } from "./last-write.ts";
+import type { RunTimePassword } from "./logins-run-time.ts";
 import { redisFact, SAVING, sentinelFact } from "./replies.ts";
 import { allSettings, type SettingsReader } from "./settings-reader.ts";
 import { withCopyTime } from "./sync-time.ts";
@@ -29,6 +30,8 @@ export interface Member {
   archiver?: ArchiverReader | undefined;
   readonly settings: SettingsReader;
   readonly users: UsersReader;
+  /** of the whole group */
+  readonly runTimePassword?: RunTimePassword;
   lastRedis: RedisUp | undefined;
   /** the time at which the reads of each server began to fail; undefined if the last read succeeded */
   readonly missedAt: { redis?: number | undefined; sentinel?: number | undefined };
@@ -46,6 +49,7 @@ const CONFIG_NAMES = [
   GUARD_REPORT_PARAMETER,
   STOP_PARAMETER,
   MASTER_USER,
+  "requirepass",
 ];
 
 /**
@@ -73,6 +77,7 @@ export async function readRedis(member: Member, withSettings: boolean, withUsers
     // boot report, which identifies the server's process.
     const incomplete = info instanceof Error || config instanceof LinkError;
     const fact = incomplete ? undefined : parseAndChargeCpu(link.options.cpu, () => redisFact(info, config));
+    if (fact !== undefined) member.runTimePassword?.note(member.pod.uid, fact.runId, config, users);
     if (fact !== undefined && isDue) member.settings.take(all, fact.runId);
     if (lists.includes(ALL_USERS)) member.users.take(link, users, fact?.runId);
     if (fact !== undefined && withUsers && member.users.needsReading(fact)) await member.users.read(link, fact.runId);

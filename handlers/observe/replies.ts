@@ -204,7 +204,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   const keptFiles = parseKeptFiles(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
   const unsaved = cannotSave(fields, parameters);
   const saves = (parameters.get("save") ?? "") !== "" || fields.get("aof_enabled") === "1";
-  for (const name of [BOOT_REPORT_PARAMETER, GUARD_REPORT_PARAMETER, ...SAVING]) parameters.delete(name);
+  for (const name of [BOOT_REPORT_PARAMETER, GUARD_REPORT_PARAMETER, "requirepass", ...SAVING]) parameters.delete(name);
   const isMaster = role === "master";
   const host = fields.get("master_host");
   const secondOffset = number(fields.get("second_repl_offset"));

@@ -54,7 +54,9 @@ import { unfinished } from "./switchover/unfinished.ts";
 import { copyUsers, restoreUsers } from "./users/copy-users.ts";
 import { optionalPassword } from "./users/optional-password.ts";
 import { passwordChange } from "./users/password-change.ts";
+import { runTimePassword } from "./users/run-time-password.ts";
 import { separateUsers } from "./users/separate-users.ts";
+import { widerAccess } from "./users/wider-access.ts";
 import { foreignServers } from "./workloads/foreign-servers.ts";
 import { growth } from "./workloads/growth.ts";
 import { otherControllers } from "./workloads/other-controllers.ts";
@@ -80,6 +82,11 @@ export interface UpkeepPolicy extends Entry {
 
 /** The policies that decide which server is master. They run in this order, until one returns `stop`. */
 export const MASTER_POLICIES: readonly MasterPolicy[] = [
+  {
+    policy: runTimePassword,
+    does: "gives all servers and sentinels a password that a client has set on one",
+    why: "the former password must not return with a change of master",
+  },
   {
     policy: restoreUsers,
     does: "gives the group's users to the master, or to each server that may become it",
@@ -303,6 +310,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     does: "gives all servers the ACL users of redis-ha, while a pod has separate users",
     everyRound: true,
   },
+  { policy: widerAccess, does: "reports a group that admits somebody whom its configuration keeps out", everyRound: true },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },
   { policy: longWork, does: "measures how far each save, full sync, load and rewrite is", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },

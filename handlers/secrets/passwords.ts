@@ -48,6 +48,11 @@ export class GroupPasswords {
     return this.#inUse;
   }
 
+  /** The password in the Secret; undefined: there is none. */
+  get wanted(): string | undefined {
+    return this.#all[0];
+  }
+
   /** All known passwords except `inUse`. A server may accept one of them when redis-ha logs in. */
   get others(): readonly string[] {
     return this.#all.filter((one) => one !== this.#inUse);

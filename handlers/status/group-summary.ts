@@ -110,12 +110,14 @@ function isHalted(seen: Seen, facts: GroupFacts, found: FoundMaster): boolean {
   return isBlocked(seen) || byLeader || seen.plan?.state === "halted";
 }
 
+const DEGRADING: readonly string[] = [REASON.WritesAtReplica, REASON.AccessWidened, REASON.PasswordSetAtRunTime];
+
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster, writes: Writes | undefined): GroupState {
   if (isHalted(seen, facts, found)) return "halted";
   const state = seen.plan?.state ?? "unknown";
-  const hasStrayWrites = seen.plan?.notices.some(({ reason }) => reason === REASON.WritesAtReplica) === true;
+  const needsOwner = seen.plan?.notices.some(({ reason }) => DEGRADING.includes(reason)) === true;
   // The plan's state stays "ok", because the upkeep that waits for it, such as a change of users, works on a full server.
-  return state === "ok" && (refusalOf(writes) !== undefined || hasStrayWrites) ? "degraded" : state;
+  return state === "ok" && (refusalOf(writes) !== undefined || needsOwner) ? "degraded" : state;
 }
 
 /** Returns the confirmed master. Omits `since` unless the master record names that pod and is not a claim. */

@@ -83,6 +83,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
       (status.state?.terminated ?? status.lastState?.terminated) !== undefined,
     restarts: status?.restartCount ?? 0,
     lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status) || errorBeforeServer(pod, status),
+    ...takenForNew(pod, status),
     ...kubeletWords(pod, redis?.name),
     ...reachOf(pod),
     nodeGoing: false,
@@ -126,6 +127,16 @@ function otherPortsOf(redis: Container | undefined, main: number): Pick<PodFact,
 function hostPortOf(redis: Container | undefined, main: number): Pick<PodFact, "hostPort"> {
   const hostPort = redis?.ports?.find((one) => one.containerPort === main && one.hostPort)?.hostPort;
   return hostPort === undefined ? {} : { hostPort };
+}
+
+/** HA_ONLY_IF_RUNNING in docker/boot/access.sh */
+const ONLY_IF_RUNNING = 78;
+
+function takenForNew({ metadata }: Pod, status: ContainerStatus | undefined): Pick<PodFact, "wasTakenForNew"> {
+  const end = status?.state?.terminated ?? status?.lastState?.terminated;
+  return end?.exitCode === ONLY_IF_RUNNING && metadata?.annotations?.[MARK.groupRuns] === undefined
+    ? { wasTakenForNew: true }
+    : {};
 }
 
 function slotFacts({ metadata }: Pod): Pick<PodFact, "slot" | "writtenOff" | "ofStatefulSet"> {

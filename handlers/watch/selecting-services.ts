@@ -4,10 +4,10 @@ import { METADATA, pick } from "../../kube/pick.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { type WatchOptions, watchObjects } from "../../kube/watch.ts";
+import { isForWriting } from "../../model/adoption/services.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { LABEL, LEADS_TO, MAX_ORIGINAL_LABELS, SENTINEL_PORT } from "../../model/names.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
-import { isForWriting } from "../policies/services/wanted.ts";
 import { MAX_USER_SERVICES, userService } from "../service/user-service.ts";
 
 export interface SelectingServices {

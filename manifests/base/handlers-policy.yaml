@@ -123,7 +123,8 @@ spec:
     - name: ownAnnotations
       expression: >-
         request.resource.resource == 'pods' ?
-        ['redis-ha.io/sentinel-slot', 'redis-ha.io/claim-granted', 'controller.kubernetes.io/pod-deletion-cost'] :
+        ['redis-ha.io/sentinel-slot', 'redis-ha.io/claim-granted', 'redis-ha.io/group-runs',
+        'controller.kubernetes.io/pod-deletion-cost'] :
         request.resource.resource == 'persistentvolumeclaims' ? ['redis-ha.io/pool'] :
         request.resource.resource == 'services' ?
         ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',

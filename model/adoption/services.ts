@@ -78,3 +78,9 @@ export function headlessNames(services: readonly UserService[] = []): string[] {
     .filter(({ isHeadless, role }) => isHeadless && role !== undefined)
     .flatMap(({ name, podHostname }) => (podHostname === undefined ? [name] : [name, `${podHostname}.${name}`]));
 }
+
+/** Whether clients may have written through this Service. Beside replicas, its name or the names of its pods can be for reading. */
+export function isForWriting({ leadsTo, isHeadless, isForReading }: UserService, wasAlone: boolean): boolean {
+  if (leadsTo !== undefined) return leadsTo === "master";
+  return wasAlone || !(isHeadless || isForReading);
+}

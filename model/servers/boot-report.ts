@@ -53,7 +53,11 @@ export interface BootReport {
   readonly deferred?: true;
   /** the data folder, if the pod mounts a PVC and the folder is not on it. Its files then end with the pod */
   readonly outsideVolume?: string;
+  /** the setting by which the user's configuration keeps other pods out, which the group has overridden */
+  readonly overridden?: (typeof RESTRICTIONS)[number];
 }
+
+const RESTRICTIONS = ["port", "bind", "protected-mode"] as const;
 
 const ORIGINS = ["saved", "copied", "received", "unknown"] as const;
 
@@ -97,7 +101,9 @@ export function parseBootReport(text: string): BootReport | undefined {
   const [rdbModifiedAt, rdbBytes] = numbers(field.get("rdb"));
   const [aofModifiedAt, aofBytes] = numbers(field.get("aof"));
   const [named, declaredUsers] = [field.get("named"), field.get("users")];
+  const overridden = RESTRICTIONS.find((name) => name === field.get("overridden"));
   return {
+    ...(overridden && { overridden }),
     podUid: uid,
     bootedAt: numbers(field.get("boot"))[0],
     rdbModifiedAt,

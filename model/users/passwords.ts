@@ -60,7 +60,16 @@ export interface ServerLogins {
   readonly complete: boolean;
 }
 
+/** A client has changed the password with CONFIG SET or ACL SETUSER, and not all pods have started with the new one. */
+export interface RunTimePasswordFact {
+  readonly isEmpty: boolean;
+  /** absent: the group's manifest gives it no password */
+  readonly secret: SecretPlace | undefined;
+  readonly isInSecret: boolean;
+}
+
 export interface PasswordFacts {
+  readonly runTimePassword?: RunTimePasswordFact | undefined;
   /** absent: the group has one password or none, or this process does not lead */
   readonly passwordChange?: PasswordChange | undefined;
   /** why the password in the Secret is not used */
@@ -104,4 +113,9 @@ export interface SettlePasswordsAction {
   readonly inUse: string;
   /** the passwords that no server accepts any more */
   readonly over: readonly string[];
+}
+
+/** Gives all servers and sentinels the password that a client has set on one. */
+export interface SpreadPasswordAction {
+  readonly kind: "spread-password";
 }

@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { hashOf } from "../../handlers/observe/logins.ts";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
+import { isFullRun } from "../full-run.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
@@ -256,3 +257,58 @@ test.concurrent("a Secret with an empty password: neither server nor sentinel st
     await sandbox.close();
   }
 });
+
+test.concurrent.each(isFullRun() ? ["redis 7.0", "valkey 9.1"] : ["redis 7.0"])(
+  "%s: a password from CONFIG SET on a replica holds for the group, also after a restart and a failover",
+  async (version) => {
+    await withGroup(
+      version,
+      async () => [],
+      async ({ pods, handlers }) => {
+        const only = (password: string, former: string): Promise<boolean> =>
+          until(`only ${password}`, async () => {
+            const [present, before] = [await everywhere(pods, password), await everywhere(pods, former)];
+            return !present.includes(false) && !before.includes(true);
+          });
+        const first = await whole(pods, handlers, PASSWORD);
+        for (const pod of pods)
+          await until("an electable server", async () => (await pod.config("replica-priority"))["replica-priority"] === "100");
+        await pods.find((pod) => pod !== first)?.call("config", "set", "requirepass", SECOND);
+        await only(SECOND, PASSWORD);
+        await handlers.untilNotice("PasswordSetAtRunTime");
+        expect(JSON.stringify([handlers.notices, handlers.view()?.facts])).not.toContain("2nd");
+
+        restart(first, PASSWORD);
+        await until("another master", async () => handlers.master !== undefined && handlers.master !== first, 60_000);
+        const master = await whole(pods, handlers, SECOND);
+        await only(SECOND, PASSWORD);
+
+        // The password of the manifest ends this state.
+        await ask(master.ip, REDIS_PORT, { password: SECOND, tls: undefined }, ["config", "set", "requirepass", PASSWORD]);
+        await only(PASSWORD, SECOND);
+        await until("the end of the warning", async () => handlers.view()?.facts?.runTimePassword === undefined);
+
+        // ACL shows only a hash, so the replicas can log in again when the Secret has the password.
+        await master.call("acl", "setuser", "default", "resetpass", `>${THIRD}`);
+        await only(THIRD, PASSWORD);
+        handlers.setPassword(THIRD);
+        const login = { password: THIRD, tls: undefined };
+        await until(
+          "the replicas' password",
+          async () => (await ask(first.ip, REDIS_PORT, login, ["config", "get", "masterauth"]))[1] === THIRD,
+          60_000,
+        );
+        await only(THIRD, PASSWORD);
+
+        // Yet another password in the Secret is an orderly change.
+        handlers.setPassword(SECOND);
+        await until("both passwords", async () => !(await everywhere(pods, SECOND)).includes(false), 60_000);
+        await only(THIRD, PASSWORD);
+        for (const pod of pods) restart(pod, SECOND);
+        await whole(pods, handlers, SECOND);
+        await only(SECOND, THIRD);
+      },
+    );
+  },
+  300_000,
+);

@@ -32,10 +32,11 @@ interface Row {
 
 const words = (text: string): string[] => text.split(" ");
 const WITH_PASSWORD = { args: ["--requirepass", PASSWORD], owner: `-a ${PASSWORD}` };
-const withUser = (rules: string): Pick<Row, "args" | "owner" | "login"> => ({
+const withUser = (rules: string): Pick<Row, "args" | "owner" | "login" | "annotations"> => ({
   args: words(`--user default on >${PASSWORD} ~* &* +@all --user limited on >own ${rules}`),
   owner: `-a ${PASSWORD}`,
   login: "--user limited --pass own",
+  annotations: [`${ANNOTATION.auth}=secret:cert/password`],
 });
 
 const ROWS: readonly Row[] = [
@@ -79,7 +80,7 @@ async function abilitiesOf(cache: Cache, login: string): Promise<string[]> {
 test.concurrent.for(ROWS)("$who can do no more after an adoption", { timeout: 2 * STEP_MS }, async (row, { k8s, space }) => {
   const cache = new Cache(k8s, space.namespace, "deployment");
   const { cert, key } = await selfSigned(`cache-master.${space.namespace}.svc`);
-  const files = Object.entries({ "tls.crt": cert, "tls.key": key, "ca.crt": cert }).map(
+  const files = Object.entries({ "tls.crt": cert, "tls.key": key, "ca.crt": cert, password: PASSWORD }).map(
     (file) => `--from-literal=${file.join("=")}`,
   );
   await cache.kubectl("create", "secret", "generic", "cert", ...files);
@@ -116,7 +117,8 @@ test.concurrent("an exporter's user from ACL SETUSER holds the adoption back, un
   cache.login = ["--no-auth-warning", "-a", PASSWORD];
   const [plain] = await cache.startPlain({ server: { args: withUser("+ping").args } });
   await cache.untilReply(cache.service, "OK", "acl", "setuser", "exporter", "on", ">own", "+info", "+config|get");
-  await cache.adopt();
+  await cache.kubectl("create", "secret", "generic", "login", `--from-literal=password=${PASSWORD}`);
+  await cache.adopt(`${ANNOTATION.auth}=secret:login/password`);
   const access = { container: "redis", open: false, port: REDIS_PORT, isValkey: false };
   const old = { group: cache.group, pod: nameOf(plain), plain: access };
   await follow(ADVICE.denyConfigGet(old, "exporter"), cache.events, { password: PASSWORD });

@@ -127,6 +127,8 @@ export function render(action: Action): string {
     }
     case "settle-passwords":
       return `settle on ${action.inUse}${action.over.length > 0 ? `, forget ${action.over.join(" ")}` : ""}`;
+    case "spread-password":
+      return "spread the password";
     case "set-users":
       return `set-users ${action.users}:${action.servers.map(({ pod, part, lacksUsers }) => ` ${pod}/${part}${lacksUsers ? " (lacks them)" : ""}`).join("")}`;
     case "cut":

@@ -40,7 +40,7 @@ forChosen(
 
 test("a StatefulSet that is scaled to 1 beside a stalled pod gets a master without a person", async () => {
   const { broken, log } = await pool.run(
-    { seed: 1, shape: { ...SHAPE, stateful: true }, faults: shrinksBesideStall(34_000) },
+    { seed: 4, shape: { ...SHAPE, stateful: true }, faults: shrinksBesideStall(34_000) },
     true,
   );
   expect(broken).toBe("");

@@ -21,10 +21,13 @@ export const GRANT = { path: "claim", annotation: POOL.granted } as const;
 /** The file through which a person's request reaches a Redis container that cannot load its files. */
 const REPAIR_REQUEST = { path: "repair", annotation: REPAIR } as const;
 
+/** The file that tells a Redis container that its group is not new. */
+const GROUP_RUNS = { path: "group-runs", annotation: MARK.groupRuns } as const;
+
 const podInfo = ({ original }: PodView): JsonObject => ({
   name: INJECTED.podInfoVolume,
   downwardAPI: {
-    items: [SLOT, ...(original === undefined ? [] : [GRANT]), REPAIR_REQUEST].map(({ path, annotation }) => ({
+    items: [SLOT, ...(original === undefined ? [] : [GRANT]), REPAIR_REQUEST, GROUP_RUNS].map(({ path, annotation }) => ({
       path,
       fieldRef: { apiVersion: "v1", fieldPath: `metadata.annotations['${annotation}']` },
     })),

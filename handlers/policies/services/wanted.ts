@@ -1,5 +1,5 @@
 /** Decides which of the user's Services follow the master (docs/reference/adoption-rules.md#services). */
-import type { ServiceCandidate, UserService } from "../../../model/adoption/services.ts";
+import { isForWriting, type ServiceCandidate, type UserService } from "../../../model/adoption/services.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
 import type { Memory } from "../../../model/memory.ts";
@@ -22,12 +22,6 @@ export interface WantedServices {
   readonly toReturn: readonly UserService[];
   /** they should follow the master, and cannot */
   readonly leftOut: readonly LeftOutService[];
-}
-
-/** Whether clients may have written through this Service. Beside replicas, its name or the names of its pods can be for reading. */
-export function isForWriting({ leadsTo, isHeadless, isForReading }: UserService, wasAlone: boolean): boolean {
-  if (leadsTo !== undefined) return leadsTo === "master";
-  return wasAlone || !(isHeadless || isForReading);
 }
 
 export function wantedServices(facts: GroupFacts, memory?: Memory): WantedServices {

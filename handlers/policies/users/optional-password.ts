@@ -57,9 +57,9 @@ function skippedStep(pods: readonly PodFact[], withoutPassword: readonly PodFact
   return { reason: REASON.SettingsDiffer, message };
 }
 
-function stillOpen({ settings, passwordWorkloads }: GroupFacts): Notice | undefined {
+function stillOpen({ settings, passwordWorkloads, runTimePassword }: GroupFacts): Notice | undefined {
   const workloads = ifRead(passwordWorkloads);
-  if (settings.authOptional !== true || workloads === undefined) return undefined;
+  if (settings.authOptional !== true || workloads === undefined || runTimePassword !== undefined) return undefined;
   const optional = workloads.filter(hasOptionalPassword);
   const haveAllPassword = workloads.every(({ annotations }) => annotations?.template[ANNOTATION.auth] !== "none");
   // The rollout of the next step runs already.

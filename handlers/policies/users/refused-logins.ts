@@ -30,7 +30,7 @@ export function countRefusals(facts: GroupFacts, before: LoginRefusals | undefin
   const triesOfEach = 1 + Math.ceil((at - before.readAt) / 1000);
   const byReplicas = Math.max(connecting, before.connecting) * triesOfEach;
   // While the password changes, redis-ha, the sentinels and the pods' scripts try the former one.
-  const isByClient = rise > byReplicas && facts.passwordChange === undefined;
+  const isByClient = rise > byReplicas && (facts.passwordChange ?? facts.runTimePassword) === undefined;
   return { ...now, series: continued(before.series, isByClient, at) };
 }
 

@@ -64,7 +64,10 @@ describe.each(["Deployment", "StatefulSet"])("%s", (kind) => {
     expect(annotate(open, { [auth]: "secret:s/k" }).errors).toEqual(
       told(`${command} ${auth}=secret:s/k ${authOptional}=true --overwrite`),
     );
-    expect(annotate(rolledOut(last), { [auth]: "none" }).errors).toEqual(told(`${command} ${authOptional}=true --overwrite`));
+    // Only in its template can `rollout undo` take that step of a StatefulSet back.
+    const opening =
+      kind === "Deployment" ? `${command} ${authOptional}=true --overwrite` : `{"annotations":{"${authOptional}":"true"}}}}}`;
+    expect(annotate(rolledOut(last), { [auth]: "none" }).errors).toEqual(told(opening));
   });
 
   test("during a rollout the next step waits, and the way back is open", () => {
