@@ -107,6 +107,8 @@ test.concurrent("the users of the Secret stay each pod's own, and the permission
     await master.call("acl", "setuser", "job", "on", ">job");
     await untilUsers(replica, "default job shop");
     expect(await canLogIn(replica, "shop", "new")).toBe(true);
+    await replica.call("acl", "setuser", "mail", "on", ">mail");
+    await untilUsers(master, "default former job mail shop");
 
     await workload.whole();
     await master.call("acl", "setuser", "default", "-keys", ">another");

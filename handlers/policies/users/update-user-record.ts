@@ -113,7 +113,12 @@ export function updateUserRecord(before: UserRecord | undefined, facts: GroupFac
   forgetDeleted(users, servers);
   const record = {
     users,
-    servers: seenServers(before, facts, readings),
+    // A new name waits for the Secret of `users-from`. If a replica has it, its change must still be news then.
+    servers: seenServers(
+      before,
+      facts,
+      readings.filter(({ server, seen }) => isSecretKnown || server === master || seen === undefined),
+    ),
     master: master?.redis.runId ?? before?.master ?? "",
     isSaved,
   };
