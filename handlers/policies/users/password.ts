@@ -13,7 +13,7 @@ interface Situation<L extends Login> extends Pick<PasswordChange, "wanted" | "ot
 
 export interface PasswordPlan<L extends Login = Login> {
   readonly steps: readonly PasswordStep<L>[];
-  /** true: some `use` steps wait until the group is `calm`, because they make sentinels reconnect */
+  /** true: some steps wait until the group is `calm`, because they make sentinels reconnect */
   readonly postponed: boolean;
   /** the password with which all servers and sentinels can log in now */
   readonly inUse: string;
@@ -46,7 +46,8 @@ export function planPassword<L extends Login>(facts: Situation<L>): PasswordPlan
     const missing = [wanted, ...present].filter((one) => !login.accepts.includes(one));
     if (missing.length > 0) steps.push({ kind: "accept", login, passwords: missing });
     const superfluous = unneeded.filter((one) => login.accepts.includes(one));
-    if (superfluous.length > 0) steps.push({ kind: "refuse", login, passwords: superfluous });
+    // This step closes the connections of the sentinels too, which could disturb an election.
+    if (superfluous.length > 0 && calm) steps.push({ kind: "refuse", login, passwords: superfluous });
   }
   // A pod that has started with the new password shows that the user's own rules have it now. The old pods must accept it
   // too, or the rollout that brings them those rules could not go on.
@@ -81,7 +82,7 @@ export function planPassword<L extends Login>(facts: Situation<L>): PasswordPlan
   for (const login of calm ? [...urgent, ...behind] : urgent) steps.push({ kind: "use", login, password: inUse });
   return {
     steps,
-    postponed: !calm && behind.length > 0,
+    postponed: !calm && (behind.length > 0 || unneeded.length > 0),
     inUse,
     over: unneeded.filter((one) => managed.every(({ accepts }) => !accepts.includes(one))),
     waitingFor: logins.filter(({ startedWith }) => startedWith !== undefined && needed.includes(startedWith)),
