@@ -136,7 +136,7 @@ export const TABLE = {
     allowed: "a whole number from 2 to 100",
     defaultText: "the number of the Deployment or StatefulSet",
     description:
-      "The workload gets this number of pods instead of 1, also when its manifest or chart is applied once again. 0 and larger numbers stay.",
+      "The workload gets this number of pods instead of 1, also when its manifest or chart is applied once again. 0 and larger numbers stay, but a change of this annotation resizes a running group.",
   },
   quorum: {
     key: ANNOTATION.quorum,

@@ -4,7 +4,7 @@
  */
 import { ANNOTATION } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
-import { type PodTemplate, withAnnotations } from "../pod/template-reader.ts";
+import { isSameTemplate, type PodTemplate, withAnnotations } from "../pod/template-reader.ts";
 import type { WorkloadFacts } from "./workload-reader.ts";
 
 export interface CopiedSettings {
@@ -24,24 +24,37 @@ export function copySettings(old: WorkloadFacts | undefined, workload: WorkloadF
   const wanted = withDerived(workload, derived);
   const previous = old === undefined ? {} : withDerived(old, old.record.settings);
 
+  const mayLag = (key: string): boolean =>
+    key === ANNOTATION.replicas && template.annotations[key] === old?.template.annotations[key];
+
   const copied: Record<string, string> = {};
   const warnings: string[] = [];
   for (const [key, value] of Object.entries(wanted)) {
     const inTemplate = template.annotations[key] ?? template.labels[key];
     // The workload's previous value is an earlier copy. It is overwritten, so that `kubectl annotate --overwrite` works.
-    if (inTemplate === undefined || inTemplate === previous[key]) copied[key] = value;
+    if (inTemplate === undefined || inTemplate === previous[key] || mayLag(key)) copied[key] = value;
     else if (inTemplate !== value) warnings.push(`${key}: the pod template has another value, which is kept`);
   }
 
   // A value in the template that differs from the workload's previous one was written by the user, and stays.
   const isEarlierCopy = (key: string): boolean =>
-    template.annotations[key] === previous[key] && old?.template.annotations[key] === previous[key];
+    template.annotations[key] === old?.template.annotations[key] &&
+    template.annotations[key] !== undefined &&
+    (template.annotations[key] === previous[key] || mayLag(key));
   const removed = Object.keys(previous).filter((key) => wanted[key] === undefined && isEarlierCopy(key));
 
+  const withCopies = (copies: StringMap): PodTemplate =>
+    withAnnotations(template, { ...workload.unknownAnnotations, ...copies }, removed);
+  // Another number of pods is no reason to replace them. So that copy lags until the template changes anyway.
+  const { [ANNOTATION.replicas]: _, ...lagging } = copied;
+  const stored = old?.template.annotations[ANNOTATION.replicas];
+  if (stored !== undefined) lagging[ANNOTATION.replicas] = stored;
+  const keepsPods = old !== undefined && workload.ownReplicas !== undefined && isSameTemplate(withCopies(lagging), old.template);
+
   return {
-    copied,
+    copied: keepsPods ? lagging : copied,
     removed,
-    template: withAnnotations(template, { ...workload.unknownAnnotations, ...copied }, removed),
+    template: withCopies(keepsPods ? lagging : copied),
     warnings,
     errors: removed.includes(ANNOTATION.cluster) ? leftOverErrors(Object.keys(wanted)) : [],
   };

@@ -108,7 +108,7 @@ export const REPLICA_ROWS: readonly ReplicaRow[] = [
     }),
   },
   {
-    name: `\`replicas: 1\` with \`${ANNOTATION.replicas}\`, or with postponed growth`,
+    name: `\`replicas: 1\` with \`${ANNOTATION.replicas}\`, a change of that annotation, or postponed growth`,
     when: ({ workload, wanted }) => wanted !== workload.replicas,
     result: "that number",
     reason: "many charts hard-code one pod",

@@ -65,6 +65,10 @@ function transitionOf(old: WorkloadFacts | undefined, template: PodTemplate): Tr
   return old.record.pods === undefined ? "update" : "continue";
 }
 
+/** The template's copy of the annotation `replicas` can be outdated (copied-settings.ts). */
+const settingsOf = (workload: WorkloadFacts | undefined, { settings, isInGroup }: PodTemplate): GroupSettings =>
+  isInGroup && workload?.ownReplicas !== undefined ? { ...settings, replicas: workload.ownReplicas } : settings;
+
 const NO_TEMPLATE: PodTemplate = readTemplate({});
 
 /**
@@ -78,8 +82,8 @@ export function describeChange(
   claims: Pool | undefined,
 ): WorkloadChange {
   const oldTemplate = old?.template ?? NO_TEMPLATE;
-  const { settings, isInGroup } = template;
-  const { settings: oldSettings, isInGroup: wasInGroup } = oldTemplate;
+  const [{ isInGroup }, { isInGroup: wasInGroup }] = [template, oldTemplate];
+  const [settings, oldSettings] = [settingsOf(workload, template), settingsOf(old, oldTemplate)];
   // A plain template does not say which container runs Redis, so the settings of the other template choose it.
   const storage = readStorage(template, workload.hasClaimTemplates, isInGroup ? settings : oldSettings);
   const oldStorage =
@@ -120,8 +124,17 @@ export function describeChange(
 }
 
 /**
- * The number of pods that the user asks for. The annotation `replicas` replaces only a 1, which many charts hard-code.
- * A person or an autoscaler has chosen any other number.
+ * The number of pods that the user asks for. The annotation `replicas` replaces a 1, which many charts hard-code. A person or an
+ * autoscaler has chosen any other number, so only a change of the annotation itself replaces that.
  */
-export const requestedReplicas = ({ workload, settings }: WorkloadChange): number =>
-  workload.replicas === 1 ? (settings.replicas ?? 1) : workload.replicas;
+export function requestedReplicas({
+  workload: { replicas },
+  settings,
+  oldSettings,
+  oldReplicas,
+  wasInGroup,
+}: WorkloadChange): number {
+  const annotated = settings.replicas ?? replicas;
+  const isChanged = wasInGroup && replicas > 0 && replicas === oldReplicas && annotated !== oldSettings.replicas;
+  return replicas === 1 || (isChanged && (annotated > replicas || replicas === oldSettings.replicas)) ? annotated : replicas;
+}

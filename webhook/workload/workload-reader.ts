@@ -24,6 +24,8 @@ export interface WorkloadFacts {
   readonly optsIn: boolean;
   /** the settings of redis-ha in the workload's own metadata, by annotation */
   readonly ownSettings: StringMap;
+  /** the valid value of its own annotation `replicas` */
+  readonly ownReplicas: number | undefined;
   /** the workload's own metadata names a valid group */
   readonly namesGroup: boolean;
   /** its own `redis-ha.io/` annotations that are no setting, such as typos */
@@ -99,6 +101,7 @@ export function readWorkload(value: unknown): WorkloadFacts {
   const mistyped = new Set(keysWithMistypedPrefix(annotations));
   const isUnknown = (key: string): boolean =>
     key.startsWith(PREFIX) && key !== ADOPTED && key !== AUTH_BEFORE && !SETTINGS.includes(key);
+  const own = parseSettings(annotations, labels).settings;
   return {
     kind,
     name: asString(at(value, "metadata", "name")) ?? "",
@@ -107,7 +110,8 @@ export function readWorkload(value: unknown): WorkloadFacts {
     ownerKinds: objects(at(value, "metadata", "ownerReferences")).flatMap(({ object }) => asString(field(object, "kind")) ?? []),
     optsIn: optsIn(annotations, labels) || template.optsIn,
     ownSettings: readOwnSettings(annotations, labels),
-    namesGroup: parseSettings(annotations, labels).settings.cluster !== "",
+    ownReplicas: own.replicas,
+    namesGroup: own.cluster !== "",
     unknownAnnotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => isUnknown(key) || mistyped.has(key))),
     record: readRecord(annotations[ADOPTED], hasRolledOut),
     recordText: annotations[ADOPTED],

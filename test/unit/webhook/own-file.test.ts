@@ -86,6 +86,29 @@ test.for(CELLS.filter(({ pods }) => pods === 1).map((cell) => [titleOf(cell), ce
   },
 );
 
+describe.for([MEMORY, STATEFUL])("a change of redis-ha.io/replicas of a $kind", (cell) => {
+  const sized = (old: JsonObject, pods: number): JsonObject => settled(annotate(old, `redis-ha.io/replicas=${pods}`).stored);
+
+  test.for([byOneCommand, byThreeCommands])("changes the number of pods, and replaces none: %#", (make) => {
+    const three = make(cell);
+    const five = sized(three, 5);
+    const four = sized(five, 4);
+    expect([five, four].map(replicasOf)).toEqual([5, 4]);
+    expect([five, four].map(templateOf)).toEqual([templateOf(three), templateOf(three)]);
+  });
+
+  test("leaves a stopped group, and a larger number that somebody has chosen", () => {
+    expect([0, 7].map((pods) => replicasOf(sized(settled(byOneCommand(cell), pods), 5)))).toEqual([0, 7]);
+  });
+
+  test("reaches the template with its next change, and is removed with the other annotations", () => {
+    const five = sized(byOneCommand(cell), 5);
+    expect(readWorkload(annotate(five, "redis-ha.io/down-after=7s").stored).template.settings.replicas).toBe(5);
+    expect(readWorkload(annotate(five, "redis-ha.io/replicas-").stored).template.settings.replicas).toBeUndefined();
+    expect(annotate(five, "redis-ha.io/replicas=many").errors).toEqual([expect.stringContaining("whole number")]);
+  });
+});
+
 describe("the wish for more pods", () => {
   const committed = (): JsonObject => annotate(plain(MEMORY), GROUP, { replicas: 5 }).stored;
 
