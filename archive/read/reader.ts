@@ -79,12 +79,15 @@ export class Reader {
   lastWrite(target: Position, signal: AbortSignal): Promise<LastWrite> {
     return this.#again(signal, async () => {
       const route = this.route(target);
+      let end: LastWrite | undefined;
       for (const step of this.#history.chain.steps(route).reverse()) {
-        let found: LastWrite | undefined;
-        for await (const { last } of writesOf(step, readFrames(this.#store, step.piece, signal))) found = last;
-        if (found !== undefined) return found;
+        let [ofStep, at]: [LastWrite?, number?] = [];
+        for await (const { last, writtenAt } of writesOf(step, readFrames(this.#store, step.piece, signal)))
+          [ofStep, at] = [last, writtenAt ?? at];
+        end ??= ofStep;
+        if (end !== undefined && at !== undefined) return { ...end, at };
       }
-      return { at: route.origin.time, replid: route.origin.replid, offset: route.origin.offset };
+      return { replid: route.origin.replid, offset: route.origin.offset, ...end, at: route.origin.time };
     });
   }
 
@@ -166,13 +169,14 @@ export class Reader {
 }
 
 /** A block can end inside a command. So the records of its last time wait for the next block. */
-async function* writesOf(step: Step, frames: Frames): AsyncGenerator<Writes & { last: LastWrite }, void> {
+async function* writesOf(step: Step, frames: Frames): AsyncGenerator<Released, void> {
   const held: StreamRecord[] = [];
-  const release = (count: number): (Writes & { last: LastWrite })[] => {
+  const release = (count: number): Released[] => {
     const records = held.splice(0, count);
     const final = records.at(-1);
     if (final === undefined) return [];
-    return [{ data: records.map(({ data }) => data), last: { at: final.time, replid: step.replid, offset: endOf(final) } }];
+    const last = { at: final.time, replid: step.replid, offset: endOf(final) };
+    return [{ data: records.map(({ data }) => data), last, writtenAt: records.findLast((one) => !isSelect(one))?.time }];
   };
   for await (const frame of frames) {
     for (const record of recordsOf(frame)) {
@@ -184,3 +188,10 @@ async function* writesOf(step: Step, frames: Frames): AsyncGenerator<Writes & { 
   }
   yield* release(held.length);
 }
+
+/** `writtenAt` is the time of the last command that changes data, if there is one. */
+type Released = Writes & { last: LastWrite; writtenAt: number | undefined };
+
+/** A new master sends SELECT before the first message of a sentinel, although no client has written. */
+const isSelect = ({ data }: StreamRecord): boolean =>
+  data.length < 32 && /^\*2\r\n\$6\r\nSELECT\r\n\$\d\r\n\d+\r\n$/i.test(data.toString("latin1"));

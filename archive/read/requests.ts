@@ -8,8 +8,10 @@ const MONTH_MS = 30 * 86_400_000;
 const WINDOW_MS = Math.min(...UPKEEP.windowsMs);
 
 export function requestsPerMonth({ entries, until }: History, intervalMs: number = FORMAT.pieceMs): number {
-  const pieces = entries.filter(isPiece).filter(({ time }) => time >= until - (until % WINDOW_MS));
-  const isWriting = pieces.at(-1)?.kind === "writes" || pieces.filter(({ kind }) => kind === "writes").length > 1;
+  const all = entries.filter(isPiece);
+  const pieces = all.filter(({ time }) => time >= until - (until % WINDOW_MS));
+  // A change of master leaves a piece or two with a SELECT, also in an idle group.
+  const isWriting = [pieces, all.slice(-3)].some((some) => some.filter(({ kind }) => kind === "writes").length > 2);
   if (!isWriting) return MONTH_MS / FORMAT.idleMs + MONTH_MS / UPKEEP.idleEveryMs;
   const lengths = pieces.map(({ from, time }) => time - from).sort((a, b) => a - b);
   const pieceMs = Math.max(intervalMs, lengths[lengths.length >> 1] ?? 0);
