@@ -1,17 +1,19 @@
 /**
- * Reads the status of the groups from the handlers' admin port, through the API server's pod proxy and with the user's
- * own credentials.
+ * Reads the status of the groups from the handlers' admin port, through a port-forward with the user's own credentials.
  */
+import type { IncomingMessage } from "node:http";
 import { managedNamespaceOf } from "../handlers/other-handlers.ts";
 import { isNotFound, KubeError } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
 import { type Labels, withLabels } from "../kube/selector.ts";
 import type { Pod } from "../kube/types.ts";
+import { parseJson } from "../model/limits/long-values.ts";
 import { ADMIN_PORT, HANDLERS_LABELS, NODE_AGENT, OWN_LABELS } from "../model/names.ts";
 import { type GroupStatus, STATUS_VERSION, type StatusAnswer } from "../model/status/status.ts";
 import { mergeTimelines } from "../model/status/timeline.ts";
 import { isWellFormed } from "./status/well-formed.ts";
 import type { Target } from "./target.ts";
+import { harmlessValue } from "./terminal.ts";
 import { VERSION } from "./version.ts";
 
 /**
@@ -27,7 +29,7 @@ export const POD_ANSWER = { most: 32 * 1024 * 1024 } as const;
  */
 export type Answer =
   | { readonly ok: true; readonly groups: readonly GroupStatus[]; readonly mayLackGroups?: boolean }
-  | { readonly ok: false; readonly why: string };
+  | { readonly ok: false; readonly why: string; readonly isForbidden?: boolean };
 
 /** Running pods of redis-ha in the system namespace; by default those of the webhook and of the handlers. */
 export async function ownPods(target: Pick<Target, "kube" | "system">, labels: Labels = OWN_LABELS): Promise<Pod[]> {
@@ -63,19 +65,48 @@ export async function askHandlers(target: Target): Promise<Answer> {
     const mayLackGroups = areSeparate || answers.some((one) => one.mayLackGroups);
     return { ok: true, groups: merge(answers.flatMap(({ groups }) => groups)), mayLackGroups };
   } catch (error) {
-    return { ok: false, why: reasonOf(error) };
+    return failure(error);
   }
 }
 
+type Cluster = Pick<Target, "kube" | "system">;
+
+/** @throws Error unless the pod answers with the status 200 */
+export async function openAtPod(
+  { kube, system }: Cluster,
+  pod: string,
+  path: string,
+  signal: AbortSignal,
+): Promise<IncomingMessage> {
+  const answer = await kube.forward({ namespace: system, pod, port: ADMIN_PORT, path, signal });
+  if (answer.statusCode === 200) return answer;
+  answer.destroy();
+  throw new Error(`pod ${pod} answers with the HTTP status ${answer.statusCode}`);
+}
+
+const READ_MS = 15_000;
+
+/** Returns the JSON at a path of a pod's admin port. */
+export async function readFromPod<T>(cluster: Cluster, pod: string, path: string): Promise<T> {
+  const pieces: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of await openAtPod(cluster, pod, path, AbortSignal.timeout(READ_MS))) {
+    bytes += piece.length;
+    if (bytes > POD_ANSWER.most) throw new Error(`the answer of pod ${pod} is larger than ${POD_ANSWER.most} bytes`);
+    pieces.push(piece);
+  }
+  return harmlessValue(parseJson(Buffer.concat(pieces).toString()) as T);
+}
+
 /** Requests /groups from one pod. Drops malformed groups, and groups in namespaces that the pod does not manage. */
-async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
+async function askPod(target: Target, pod: Pod): Promise<Answer> {
   try {
-    const answer = readAnswer(await kube.get<unknown>(proxyPath(system, pod.metadata?.name ?? "", "groups"), POD_ANSWER));
+    const answer = readAnswer(await readFromPod(target, pod.metadata?.name ?? "", "/groups"));
     if (!answer.ok) return answer;
     const groups = answer.groups.filter((group) => isWellFormed(group) && manages(pod, group.namespace));
     return { ok: true, groups, mayLackGroups: groups.length < answer.groups.length };
   } catch (error) {
-    return { ok: false, why: reasonOf(error) };
+    return failure(error);
   }
 }
 
@@ -83,9 +114,7 @@ async function askPod({ kube, system }: Target, pod: Pod): Promise<Answer> {
 export async function askVersion(target: Target): Promise<string | undefined> {
   const pods = await handlerPods(target).catch((): Pod[] => []);
   const answers = await Promise.allSettled(
-    pods.map(({ metadata }) =>
-      target.kube.get<Partial<StatusAnswer>>(proxyPath(target.system, metadata?.name ?? "", "groups"), POD_ANSWER),
-    ),
+    pods.map(({ metadata }) => readFromPod<Partial<StatusAnswer>>(target, metadata?.name ?? "", "/groups")),
   );
   const [version = "", ...others] = new Set(answers.flatMap((one) => (one.status === "fulfilled" ? [one.value.program] : [])));
   return others.length === 0 && VERSION_FORM.test(version) ? version : undefined;
@@ -117,9 +146,15 @@ export function readAnswer(answer: unknown): Answer {
 export const proxyPath = (namespace: string, pod: string, path: string, port: number = ADMIN_PORT): string =>
   `${PATH.pods(namespace)}/${encodeURIComponent(pod)}:${port}/proxy/${path}`;
 
-function reasonOf(error: unknown): string {
+const failure = (error: unknown): Answer => ({
+  ok: false,
+  why: reasonOf(error),
+  isForbidden: error instanceof KubeError && error.status === 403,
+});
+
+export function reasonOf(error: unknown): string {
   if (error instanceof KubeError && error.status === 403)
-    return `you may not reach the handlers through the API server (${error.message}); this needs the rights to list pods and to "get pods/proxy" in the namespace of redis-ha`;
+    return `you may not reach the handlers through the API server (${error.message}); this needs the rights to list pods and to use pods/portforward in the namespace of redis-ha`;
   if (isNotFound(error)) return `the handlers were not found (${(error as Error).message}); try again, or run redis-ha doctor`;
   return error instanceof Error ? error.message : String(error);
 }

@@ -16,6 +16,7 @@ export function createProgram(commands: readonly Command[]): Command {
     .description("Annotate a plain Deployment of Redis or Valkey, and it becomes a highly available group.")
     .version(VERSION, "-v, --version", "print the version")
     .addHelpText("after", globalHelp)
+    .commandsGroup("Other:")
     .showHelpAfterError("(see redis-ha --help)");
   for (const command of [...commands, serveCommand()]) program.addCommand(withKubectlHabits(command));
   program.addCommand(archiverCommand(), { hidden: true });

@@ -101,6 +101,7 @@ const withHarmlessTexts = (kube: Kube): Kube => ({
   jsonPatch: <T>(...args: Parameters<Kube["jsonPatch"]>) => kube.jsonPatch<T>(...args).catch(throwHarmless),
   mergePatch: <T>(...args: Parameters<Kube["mergePatch"]>) => kube.mergePatch<T>(...args).catch(throwHarmless),
   exec: (wanted) => kube.exec(wanted).catch(throwHarmless),
+  forward: (wanted) => kube.forward(wanted).catch(throwHarmless),
   remove: (...args) => kube.remove(...args).catch(throwHarmless),
 });
 

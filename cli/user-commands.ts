@@ -22,26 +22,20 @@ import { restartCommand } from "./restart/restart-command.ts";
 import { statusCommand } from "./status/status-command.ts";
 import { versionCommand } from "./version-command.ts";
 
+const under = (heading: string, ...commands: Command[]): Command[] => commands.map((one) => one.helpGroup(`${heading}:`));
+
 export const userCommands = (): Command[] => [
-  statusCommand(),
-  clientCommand(),
-  logsCommand(),
-  switchoverCommand(),
-  restartCommand(),
-  historyCommand(),
-  backupCommand(),
-  restoreCommand(),
-  archiveCommand(),
-  dashboardCommand(),
-  doctorCommand(),
-  reportCommand(),
-  explainCommand(),
-  injectCommand(),
-  uninjectCommand(),
-  promoteCommand(),
-  imagesCommand(),
-  installCommand(),
-  uninstallCommand(),
-  completionCommand(),
-  versionCommand(),
+  ...under(
+    "Every day",
+    statusCommand(),
+    clientCommand(),
+    logsCommand(),
+    switchoverCommand(),
+    restartCommand(),
+    dashboardCommand(),
+  ),
+  ...under("Backups", backupCommand(), restoreCommand(), archiveCommand()),
+  ...under("Troubleshooting", doctorCommand(), historyCommand(), promoteCommand(), reportCommand()),
+  ...under("Manifests", explainCommand(), injectCommand(), uninjectCommand()),
+  ...under("Installation", installCommand(), uninstallCommand(), imagesCommand(), completionCommand(), versionCommand()),
 ];

@@ -1,6 +1,6 @@
 /** The demo's step in which a node loses its power, and clients without any setting go on. */
 
-import { handlerPods, proxyPath } from "../cli/handlers.ts";
+import { handlerPods, readFromPod } from "../cli/handlers.ts";
 import { step } from "../scripts/cluster/progress.ts";
 import type { Expected, Group } from "../scripts/driver/group.ts";
 import { SYSTEM } from "../scripts/driver/k8s.ts";
@@ -39,7 +39,7 @@ export async function showLostNode(group: Group, expected: Expected): Promise<Ga
     await group.whole(expected, { lists: false });
     // The status page can use any pod of the handlers.
     for (const { metadata } of await handlerPods({ kube: k8s.kube, system: SYSTEM }))
-      await k8s.kube.get(proxyPath(SYSTEM, metadata?.name ?? "", "groups"));
+      await readFromPod({ kube: k8s.kube, system: SYSTEM }, metadata?.name ?? "", "/groups");
   });
   line("the node has its power back, and its pod is a replica");
   return gaps;

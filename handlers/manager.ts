@@ -260,7 +260,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       pods: () => watches.indexes.podsOf(key),
       nodes: () => nodeFacts.all(),
       master: () => source.masterService(source.masterServiceName())?.record,
-      say: (reason, message) => reporter.report({ ...group, reason, message, involved: source.involved() }),
+      say: (reason, message) => reporter.report({ ...group, reason, message, involved: source.involved().slice(0, 1) }),
     });
     entries.set(key, {
       group: new Group({
@@ -268,6 +268,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
         group,
         source,
         failedCreate,
+        workloadsWant: () => deletedGroups.workloadsWant(key),
         argoCd,
         pools,
         ...shared,
@@ -354,7 +355,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   }, 5000);
 
   return {
-    groups: () => [...entries].map(([key, { group }]) => ({ ...group.view(), workloadsWant: deletedGroups.workloadsWant(key) })),
+    groups: () => [...entries.values()].map(({ group }) => group.view()),
     leads: leading,
     leader: () => electing.holder,
     stop: async () => {

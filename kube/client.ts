@@ -14,6 +14,7 @@ import { ByteBudget } from "./limits/byte-budget.ts";
 import { fewAtOnce, type Wait } from "./limits/few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./limits/large-reads.ts";
 import { DEPTH, parseList, parseObject } from "./parse.ts";
+import type { Forward } from "./port-forward.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest, type RawResponse } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
@@ -89,6 +90,8 @@ export interface Kube {
    * destroy the answer. Used to reach a pod through the proxy of the API server.
    */
   open(path: string, options?: OpenOptions): Promise<IncomingMessage>;
+  /** Sends a GET to a port on a pod's loopback address. */
+  forward(wanted: Forward): Promise<IncomingMessage>;
   /** Runs a command in a container, and returns its exit code. */
   exec(wanted: Exec): Promise<number>;
   /** Opens this many connections in advance. Call it regularly to keep them open. Never throws. */
@@ -248,8 +251,9 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     },
     stream: (stream) => streamLines(transport, stream, options.limitValues === true ? budget : undefined),
     open: (path, { timeoutMs = defaultTimeoutMs, ...rest } = {}) => transport.open({ method: "GET", path, timeoutMs, ...rest }),
-    // Imported only here, because the server never needs it.
+    // Imported only here, because the server never needs them.
     exec: async (wanted) => (await import("./exec.ts")).exec(await transport.endpoint(), wanted, defaultTimeoutMs),
+    forward: async (wanted) => (await import("./port-forward.ts")).forward(await transport.endpoint(), wanted, defaultTimeoutMs),
     warm,
     keepWarm: () => {
       keepWarm().catch(() => undefined);

@@ -1,4 +1,4 @@
-/** The part of the package `ws` that exec.ts uses. The package has no types. */
+/** The part of the package `ws` that exec.ts and port-forward.ts use. The package has no types. */
 declare module "ws" {
   import { EventEmitter } from "node:events";
   import type { RequestOptions } from "node:https";

@@ -184,6 +184,12 @@ rules:
       - create
       - patch
   - apiGroups:
+      - ""
+    resources:
+      - services/status
+    verbs:
+      - patch
+  - apiGroups:
       - discovery.k8s.io
     resources:
       - endpointslices
@@ -523,6 +529,51 @@ subjects:
   - kind: ServiceAccount
     name: redis-ha-webhook
     namespace: redis-ha-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: redis-ha-team
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - pods/ephemeralcontainers
+    verbs:
+      - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: redis-ha-read-lease
+  namespace: redis-ha-system
+  labels:
+    app.kubernetes.io/name: redis-ha
+rules:
+  - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - get
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: redis-ha-read-lease
+  namespace: redis-ha-system
+  labels:
+    app.kubernetes.io/name: redis-ha
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: redis-ha-read-lease
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: system:authenticated
 ---
 apiVersion: v1
 kind: Service
@@ -1331,6 +1382,7 @@ spec:
           - v1
         resources:
           - services
+          - services/status
           - secrets
           - pods/status
           - pods/eviction
@@ -1403,6 +1455,7 @@ spec:
           - v1
         resources:
           - services
+          - services/status
           - secrets
           - pods/status
           - pods/eviction
@@ -1490,6 +1543,9 @@ spec:
     - expression: request.resource.resource != 'pods' || variables.isEviction || dyn(object).status.?conditions.orValue([]).size() + dyn(oldObject).status.?conditions.orValue([]).size() <= 4000 && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end'])) == dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end']))
       reason: Forbidden
       message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync or redis-ha.io/given-up or redis-ha.io/may-end.
+    - expression: request.resource.resource != 'services' || request.?subResource.orValue('') != 'status' || dyn(object).status.?loadBalancer == dyn(oldObject).status.?loadBalancer && dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/Ready', 'redis-ha.io/Details'])) == dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/Ready', 'redis-ha.io/Details']))
+      reason: Forbidden
+      message: In the status of a Service, the handlers of redis-ha can change only their own conditions.
     - expression: "request.resource.resource != 'secrets' || object.metadata.name.matches(oldObject == null ? '-redis-ha(-key|-system|-copy)?$' : '-redis-ha-copy$')"
       reason: Forbidden
       message: The handlers of redis-ha can write only the Secrets of groups.

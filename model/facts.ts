@@ -313,6 +313,8 @@ export interface MasterRecord {
   readonly tookMs?: number;
   /** for people; set if the handlers only followed the sentinels, because such a change may get no timeline */
   readonly cause?: string;
+  /** the group had lost all its data in an outage */
+  readonly isEmpty?: true;
 }
 
 export interface ServiceFact {

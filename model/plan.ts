@@ -68,6 +68,8 @@ export interface PromoteAction {
   readonly byMonitor?: boolean;
   /** the master whose process has ended, and how far its writes are known to have reached */
   readonly dead?: { readonly pod: string; readonly replid: string; readonly writesEndAt: number };
+  /** as in `MasterRecord` */
+  readonly isEmpty?: true;
   /** the outcome of the restore that this promotion ends; it is written with the selector */
   readonly ends?: Restoration;
   /** the time of the master's loss, in ms since 1970. The change is timed from then, or else from the action's start */

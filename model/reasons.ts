@@ -71,6 +71,7 @@ export const REASON = {
   HaltedSourceEmptied: "HaltedSourceEmptied",
   SourcePassedOver: "SourcePassedOver",
   StartedAnew: "StartedAnew",
+  StartedEmpty: "StartedEmpty",
   PromotedByPerson: "PromotedByPerson",
   RequestRefused: "RequestRefused",
   Adopting: "Adopting",
@@ -217,6 +218,7 @@ export const isClaim = ({ reason }: { readonly reason: string }): boolean => rea
 const CAUSES: readonly Reason[] = [
   REASON.Stalled,
   REASON.ServerKilled,
+  REASON.StartedEmpty,
   REASON.MemoryLow,
   REASON.MaxmemoryReached,
   REASON.MaxclientsReached,

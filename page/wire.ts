@@ -12,13 +12,16 @@ export const MESSAGE = {
   overview: "overview",
   /** GroupMessage for the selected group: sent when it has changed */
   group: "group",
-  /** NewsItem[]: the notices that the browser does not have yet */
+  /** NewsItem[]: the notices of the selected group that the browser does not have yet */
   news: "news",
   /** Tick: sent every TICK_MS, with the replica's time */
   tick: "tick",
   /** an empty object: sent when too many browsers are connected */
   full: "full",
 } as const;
+
+/** How many notices are kept for each group. */
+export const NEWS_KEPT = 60;
 
 /** Interval of the Tick messages, in ms. */
 export const TICK_MS = 2000;

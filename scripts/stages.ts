@@ -58,6 +58,7 @@ const CI_ON_CLUSTER = [
   "rights",
   "slow-copies",
   "slow-stop",
+  "team",
   "twins",
 ];
 

@@ -41,6 +41,8 @@ export class HandlersProcess {
   readonly inspector: string;
   readonly #child: ChildProcess;
   readonly #admin: string;
+  /** a command that prints the page's stream, which is served only on the loopback address */
+  readonly #readPage: string[];
 
   /** Starts one handlers process on the control plane machine of the test cluster. */
   static async start(layout: Layout, number: number, options: ProcessOptions): Promise<HandlersProcess> {
@@ -50,6 +52,12 @@ export class HandlersProcess {
   private constructor(bundled: string, layout: Layout, number: number, options: ProcessOptions) {
     this.inspector = `${layout.hostLink.controlPlane}:${INSPECTOR_PORT + number}`;
     this.#admin = `http://${layout.hostLink.controlPlane}:${ADMIN_PORT + number}`;
+    const stream = `http://127.0.0.1:${ADMIN_PORT + number}${PAGE_PATH.stream}`;
+    this.#readPage = insideMachine(layout.controlPlane, [
+      process.execPath,
+      "-e",
+      `http.get("${stream}", (a) => a.pipe(process.stdout))`,
+    ]);
     const kubeconfig = join(layout.dir, "redis-ha.kubeconfig");
     writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
     const [program = "", ...args] = insideMachine(layout.controlPlane, [
@@ -76,11 +84,13 @@ export class HandlersProcess {
 
   /** The list of groups that the dashboard (docs/page.md) sends to a browser that has just connected. */
   async overview(): Promise<Overview> {
-    const { body } = await fetch(`${this.#admin}${PAGE_PATH.stream}`);
+    const [program = "", ...args] = this.#readPage;
+    const reader = spawn(program, args, { stdio: ["ignore", "pipe", "ignore"] });
     let text = "";
-    for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+    for await (const chunk of reader.stdout.setEncoding("utf8")) {
       text += chunk;
       const data = new RegExp(`event: ${MESSAGE.overview}\ndata: (.*)\n`).exec(text)?.[1];
+      // The reader ends at its next write into the closed pipe.
       if (data !== undefined) return JSON.parse(data) as Overview;
     }
     throw new Error("the page sent no list of groups");

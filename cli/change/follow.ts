@@ -7,14 +7,16 @@ import type { GroupStatus } from "../../model/status/status.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { EXIT, Problem } from "../exit.ts";
 import { askHandlers } from "../handlers.ts";
+import { askOrReadStored } from "../status/stored.ts";
 import type { GroupName, Target } from "../target.ts";
 
 /**
  * The status of the group, as the handlers report it.
+ * @param ask `askOrReadStored` for a command that needs no figures of the servers
  * @throws Problem if the handlers do not answer or have no such group
  */
-export async function askStatus(target: Target, { namespace, cluster }: GroupName): Promise<GroupStatus> {
-  const answer = await askHandlers({ ...target, namespace });
+export async function askStatus(target: Target, { namespace, cluster }: GroupName, ask = askHandlers): Promise<GroupStatus> {
+  const answer = await ask({ ...target, namespace });
   if (!answer.ok) throw new Problem(`no status from the handlers: ${answer.why}`);
   const found = answer.groups.find((one) => one.namespace === namespace && one.cluster === cluster);
   if (found !== undefined) return found;
@@ -89,7 +91,7 @@ export async function follow(following: Following): Promise<Followed> {
       if (event.type === "Warning" && !REFUSALS.has(reason)) say(`warning: ${message} (${reason})`);
       if (REFUSALS.has(reason)) throw new Problem(`the handlers did not change the master: ${message}`, EXIT.refused);
     }
-    const status = await askStatus(target, group).catch(() => undefined);
+    const status = await askStatus(target, group, askOrReadStored).catch(() => undefined);
     if (done === undefined && status !== undefined) {
       done = reached(status);
       doneAt = performance.now();

@@ -4,14 +4,14 @@ import { Command } from "commander";
 import { serviceFact } from "../../handlers/service/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
+import { shownWord } from "../../model/status/shown-word.ts";
 import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/status/timeline.ts";
 import { Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { askHandlers } from "../handlers.ts";
 import { masterServiceOf } from "../status/from-kubernetes.ts";
-import { groupObjects } from "../status/read.ts";
+import { groupObjects } from "../status/objects.ts";
 import { stepLines } from "../status/render.ts";
-import { shownWord } from "../status/shown-word.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { type Colors, colorsFor, harmlessValue, milliseconds, print, progress, table } from "../terminal.ts";
 import { heldMs } from "./cost.ts";
@@ -59,7 +59,7 @@ async function read(target: Target, text: string): Promise<{ found: Change[]; pr
   // The handlers also store their timelines on the Service, so this command works when the handlers do not answer.
   const kept = storedTimelines(service);
   const timelines = mergeTimelines(status?.changes ?? [], kept);
-  return { found: changes(timelines, records), problem: answer.ok ? undefined : answer.why };
+  return { found: changes(timelines, records), problem: answer.ok || answer.isForbidden ? undefined : answer.why };
 }
 
 /** Reads the timelines from the master Service's annotation, and makes any control characters safe to print. */

@@ -6,6 +6,7 @@ import { type AskingFlags, agreed, printResult, say } from "../archive/output.ts
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { stepLines } from "../status/render.ts";
+import { askOrReadStored } from "../status/stored.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -31,7 +32,7 @@ export function switchoverCommand(): Command {
 
 async function switchover(target: Target, text: string, flags: Flags): Promise<number | undefined> {
   const group = await resolveGroup(text, target);
-  const before = await progress("asking the handlers", askStatus(target, group));
+  const before = await progress("asking the handlers", askStatus(target, group, askOrReadStored));
   requireWorkable(before);
   const plan = planSwitchover(before, flags.to);
   if (typeof plan === "string") throw new Problem(plan, EXIT.refused);

@@ -41,7 +41,7 @@ export function planSwitchover(status: GroupStatus, to: string | undefined): Swi
   const { watching: votes, needed } = status.sentinels;
   if (votes < needed) return `only ${votes} sentinels can vote, and ${needed} are needed; nothing would be changed`;
   const chosen = members.find(({ pod }) => pod === target)?.redis;
-  const behind = chosen?.state === "up" ? (chosen.lagBytes ?? 0) : 0;
+  const behind = chosen?.state === "up" ? ` (${chosen.lagBytes ?? 0} bytes behind now)` : "";
   return {
     from,
     to: target,
@@ -51,7 +51,7 @@ export function planSwitchover(status: GroupStatus, to: string | undefined): Swi
     lines: [
       `${name}: the master moves from ${from} to ${target}`,
       `  1. writes to ${from} are paused (reads go on)`,
-      `  2. ${target} catches up (${behind} bytes behind now); if this takes more than 1.5 s, ${from} stays the master`,
+      `  2. ${target} catches up${behind}; if this takes more than 1.5 s, ${from} stays the master`,
       `  3. ${needed} of ${votes} sentinels give their votes; ${target} becomes master, ${from} its replica`,
       `  4. the Service ${service.name} selects ${target}, and old connections are closed; clients connect again`,
       "  No acknowledged write is lost. Writes wait meanwhile: mostly well under a second.",

@@ -1,11 +1,10 @@
-/** Fetches the status page from a handlers pod through the API server's pod proxy, with the user's credentials. */
+/** Fetches the status page from a handlers pod through a port-forward, with the user's credentials. */
 import type { IncomingMessage } from "node:http";
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
-import { isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Lease } from "../../kube/types.ts";
 import { handlersName } from "../../model/names.ts";
-import { handlerPods, noHandlers, proxyPath } from "../handlers.ts";
+import { handlerPods, noHandlers, openAtPod, reasonOf } from "../handlers.ts";
 import { podOfIdentity } from "../identity.ts";
 import type { Target as AnyTarget } from "../target.ts";
 
@@ -25,7 +24,7 @@ export function createPodProxy(target: Target): PodProxy {
     open: async (path, signal) => {
       let problem = `${noHandlers(target)}. If namespaces have separate handlers, choose a namespace with -n`;
       for (const pod of await handlerNames(target)) {
-        const answer = await ask(target, pod, path, signal);
+        const answer = await openAtPod(target, pod, path, signal).catch(reasonOf);
         if (typeof answer !== "string") return answer;
         problem = answer;
       }
@@ -49,22 +48,4 @@ async function handlerNames(target: Target): Promise<string[]> {
 async function leaderOf(target: Target, name: string): Promise<string | undefined> {
   const lease = await target.kube.get<Lease>(PATH.leases(target.system, name)).catch(() => undefined);
   return podOfIdentity(lease?.spec?.holderIdentity || undefined);
-}
-
-/** Requests `path` from one pod through the API server. Returns the response, or an error message as a string. */
-async function ask(target: Target, pod: string, path: string, signal: AbortSignal): Promise<IncomingMessage | string> {
-  try {
-    const answer = await target.kube.open(proxyPath(target.system, pod, path.replace(/^\//, "")), { signal });
-    const status = answer.statusCode ?? 0;
-    if (status === 403) {
-      answer.destroy();
-      return `you may not reach ${pod} through the API server: this needs the right to "get pods/proxy" in namespace ${target.system}`;
-    }
-    if (status === 200) return answer;
-    answer.destroy();
-    return `pod ${pod} does not answer, or the API server refused the request (HTTP status ${status})`;
-  } catch (error) {
-    if (isNotFound(error)) return `pod ${pod} is gone`;
-    return error instanceof KubeError || error instanceof Error ? error.message : String(error);
-  }
 }

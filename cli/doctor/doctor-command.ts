@@ -6,7 +6,7 @@ import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
 import { beforeInstall } from "./before-install/before-install-command.ts";
-import { diagnose, exitCode, renderDiagnosis } from "./examine.ts";
+import { diagnose, exitCode, isComplete, renderDiagnosis } from "./examine.ts";
 import { gather } from "./gather.ts";
 import { gatherForGroup } from "./one-group.ts";
 
@@ -45,8 +45,8 @@ async function check(target: Target, group: string | undefined, { json, verbose 
   const diagnosis = diagnose(facts, group !== undefined);
   print(
     json === true
-      ? JSON.stringify({ ...diagnosis, notLookedAt: facts.unread }, null, 2)
+      ? JSON.stringify({ ...diagnosis, notLookedAt: [...facts.unread, ...(facts.forbidden ?? [])] }, null, 2)
       : renderDiagnosis(diagnosis, facts, colorsFor(), verbose),
   );
-  return exitCode(diagnosis.findings, facts.unread.length === 0);
+  return exitCode(diagnosis.findings, isComplete(diagnosis, facts));
 }

@@ -1,6 +1,7 @@
 /** Runs all checks on all facts, sorts the findings by severity, and makes the lines to print. Pure. */
 
 import type { AdviceName } from "../../model/advice/catalogue.ts";
+import { nameOfGroup } from "../../model/status/verdict.ts";
 import { plural } from "../../model/text/plural.ts";
 import { EXIT } from "../exit.ts";
 import { type Colors, table } from "../terminal.ts";
@@ -96,52 +97,48 @@ const OPTIONAL: ReadonlySet<string> = new Set<AdviceName>([
 
 const isOptional = ({ level, advice }: Finding): boolean => level === "hint" && OPTIONAL.has(advice?.name ?? "");
 
+/** A team's missing rights leave no doubt about its groups, as long as their status is known. */
+export const isComplete = ({ passed, findings }: Diagnosis, { unread, forbidden = [], groups }: Facts): boolean =>
+  unread.length === 0 && passed.length + findings.length > 0 && (forbidden.length === 0 || groups.length > 0);
+
 /** The findings that are worth an action, and one line for all the rest. With `verbose`, everything. */
-export function renderDiagnosis(diagnosis: Diagnosis, { unread, groups }: Facts, colors: Colors, verbose: boolean): string[] {
-  const { findings, passed, notChecked, hiddenHints } = diagnosis;
-  if (verbose) {
-    const rows = passed.map(({ item, message }) => [colors.green("passed"), colors.dim(item), message]);
-    return renderFindings(findings, unread, groups.length, colors, diagnosis).toSpliced(
-      -1,
-      0,
-      ...table(rows),
-      ...archiveLines(groups),
-    );
-  }
+export function renderDiagnosis(diagnosis: Diagnosis, facts: Facts, colors: Colors, verbose: boolean): string[] {
+  const { findings, passed, hiddenHints } = diagnosis;
+  const shown = findings.filter((one) => verbose || !isOptional(one));
+  const rows = passed.map(({ item, message }) => [colors.green("passed"), colors.dim(item), message]);
   const subjects = new Set(findings.filter(isOptional).map(({ check }) => check));
-  const more = subjects.size === 0 ? "" : `, and optional hints on: ${[...subjects].join(", ")}`;
-  const elsewhere = hiddenHints === 0 ? "" : ". Without a group, doctor has hints on the installation too";
-  const rest = `${colors.green("passed")}: ${plural(passed.length, "check")}. --verbose shows them${more}${elsewhere}`;
-  const shown = findings.filter((one) => !isOptional(one));
-  return renderFindings(shown, unread, groups.length, colors, { notChecked }).toSpliced(-1, 0, rest);
+  const more = [
+    ...(verbose || subjects.size === 0 ? [] : [`--verbose has hints on: ${[...subjects].join(", ")}`]),
+    ...(verbose && hiddenHints > 0 ? [`doctor without a group has ${plural(hiddenHints, "hint")} about the installation`] : []),
+  ];
+  return [
+    ...findingLines(shown, notCheckedOf(diagnosis, facts), colors),
+    ...(verbose ? [...table(rows), ...archiveLines(facts.groups)] : []),
+    [summaryOf(shown, diagnosis, facts, colors), ...more].join(". "),
+  ];
 }
 
 const whyUnknown = (item: string): string =>
   ITEMS.find(({ name }) => name === item)?.whyUnknown ?? "a server or the cluster gave no answer";
 
-export function renderFindings(
-  findings: readonly Finding[],
-  unread: readonly string[],
-  groups: number,
-  colors: Colors,
-  { notChecked = [], hiddenHints = 0 }: Partial<Diagnosis> = {},
-): string[] {
-  const count = (level: Finding["level"]): number => findings.filter((one) => one.level === level).length;
-  const checked = `${plural(groups, "group")} and the installation were checked`;
-  const byCause = [...Map.groupBy(notChecked, whyUnknown)];
-  const unknown = [...unread, ...byCause.map(([cause, names]) => `${names.join(", ")}, because ${cause}`)];
-  const hidden =
-    hiddenHints === 0
-      ? ""
-      : `. Not shown: ${plural(hiddenHints, "hint")} about the installation; see redis-ha doctor without a group`;
-  const noFindings =
-    unknown.length === 0
-      ? `${colors.green("ok")}: ${checked}, and no problem was found`
-      : "No problem was found, but some parts could not be checked";
+function notCheckedOf({ notChecked, passed, findings }: Diagnosis, { unread, forbidden = [], groups }: Facts): string[] {
+  if (passed.length + findings.length + notChecked.length === 0)
+    return [...unread, ...groups.map((group) => `${nameOfGroup(group)}, because it has no pods that redis-ha manages`)];
+  if (forbidden.length > 0)
+    return [...unread, `${["the installation", ...notChecked].join(", ")}, because that needs rights that you do not have`];
   return [
-    ...findingLines(findings, unknown, colors),
-    findings.length + hiddenHints === 0
-      ? noFindings
-      : `${checked}. Findings: ${count("broken")} broken, ${plural(count("warning"), "warning")}, ${plural(count("hint"), "hint")}${hidden}`,
+    ...unread,
+    ...[...Map.groupBy(notChecked, whyUnknown)].map(([cause, names]) => `${names.join(", ")}, because ${cause}`),
   ];
+}
+
+function summaryOf(shown: readonly Finding[], diagnosis: Diagnosis, facts: Facts, colors: Colors): string {
+  const count = (level: Finding["level"]): number => shown.filter((one) => one.level === level).length;
+  const isTeam = (facts.forbidden ?? []).length > 0;
+  const checked = `${plural(facts.groups.length, "group")}${isTeam ? "" : " and the installation"} ${isTeam && facts.groups.length === 1 ? "was" : "were"} checked`;
+  if (shown.length > 0)
+    return `${checked}. Findings: ${count("broken")} broken, ${plural(count("warning"), "warning")}, ${plural(count("hint"), "hint")}`;
+  return isComplete(diagnosis, facts) && (isTeam || diagnosis.notChecked.length === 0)
+    ? `${colors.green("ok")}: ${checked}, and no problem was found`
+    : "No problem was found, but some parts could not be checked";
 }

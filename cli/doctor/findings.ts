@@ -142,6 +142,8 @@ export interface Facts {
   /** the Secrets of the groups with TLS, without those that could not be read */
   readonly tlsSecrets: readonly TlsSecretSeen[];
   readonly unread: readonly string[];
+  /** the parts that the user has no right to read */
+  readonly forbidden?: readonly string[];
 }
 
 /** @param mend a string only for advice that comes as text from another part of redis-ha */

@@ -4,7 +4,7 @@
  */
 
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
-import { isNotFound, isUnavailable } from "../../kube/error.ts";
+import { isNotFound, isUnavailable, lacksRight } from "../../kube/error.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Labels } from "../../kube/selector.ts";
@@ -46,6 +46,7 @@ import { groupOfWorkload } from "./workloads.ts";
 export async function gather(target: Target): Promise<Facts> {
   const { kube, system, namespace } = target;
   const unread: string[] = [];
+  const forbidden: string[] = [];
   // If the API server does not answer, stop: a report would only list every part as not checked.
   const version = await kube.get<{ major: string; minor: string }>("/version").catch((error: unknown) => {
     const why = error instanceof Error ? error.message : String(error);
@@ -57,7 +58,8 @@ export async function gather(target: Target): Promise<Facts> {
     try {
       return await work;
     } catch (error) {
-      if (!isNotFound(error)) unread.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+      if (lacksRight(error)) forbidden.push(what);
+      else if (!isNotFound(error)) unread.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
       return undefined;
     }
   };
@@ -133,6 +135,8 @@ export async function gather(target: Target): Promise<Facts> {
     try_("the labels of the namespaces", readNamespaceLabels(kube, namespace)),
     callWebhook(kube, namespace === undefined ? withGroups : [namespace]),
   ]);
+  // Nothing else tells a team that the handlers are down.
+  if (forbidden.length > 0) unread.push(...new Set(groups?.flatMap(({ sourceProblem }) => sourceProblem ?? [])));
   return {
     version: VERSION,
     system,
@@ -178,6 +182,7 @@ export async function gather(target: Target): Promise<Facts> {
     tlsSecrets,
     proxy,
     unread,
+    forbidden,
   };
 }
 

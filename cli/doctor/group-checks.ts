@@ -111,7 +111,6 @@ export const selectors: Check = ({ events, groups, services, now }) => {
   const ofGroups = new Set(groups.map(({ namespace, service }) => `${namespace}/${service}`));
   const count = new Map<string, number>();
   for (const event of events) {
-    // Each repair is reported on both the Service and the workload. Count only the Event on the Service.
     if (event.reason !== REASON.SelectorRepaired || event.involvedObject.kind !== "Service") continue;
     if (now - Date.parse(event.lastTimestamp ?? "") > 3_600_000) continue;
     const key = `${event.metadata?.namespace}/${event.involvedObject.name}`;

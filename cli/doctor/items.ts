@@ -49,7 +49,7 @@ const hasDeployments = ({ deployments }: Facts): boolean => Object.values(deploy
 
 /** Only the handlers know the servers' state and settings, and only of the servers that answer. */
 const hasLiveStatus = ({ groups }: Facts): boolean =>
-  groups.length > 0 && groups.every(({ source, master }) => source === "handlers" && master !== undefined);
+  groups.length > 0 && groups.every(({ source, master }) => source !== "kubernetes" && master !== undefined);
 
 /** Whether the master of each group has given this answer. */
 const serversSay =

@@ -13,6 +13,7 @@ export async function gatherForGroup(target: Target, { namespace, cluster }: Gro
   const all = await gather({ ...target, namespace });
   const facts = aboutGroup(all, cluster);
   if (facts.groups.length + facts.pods.length + refusedPods(facts).length > 0 || facts.unread.length > 0) return facts;
+  if (facts.forbidden?.includes("pods")) throw new Problem(`you may not list the pods of namespace ${namespace}`);
   const known = all.groups.map((group) => group.cluster).join(", ");
   const help = known === "" ? "redis-ha status -A shows all groups" : `there are: ${known}`;
   throw new Problem(`there is no group ${cluster} in namespace ${namespace}; ${help}`);

@@ -23,6 +23,7 @@ const OF_GROUPS: readonly Right[] = [
   ["patch", "", "pods", "status"],
   ["create", "", "services"],
   ["patch", "", "services"],
+  ["patch", "", "services", "status"],
   ["create", "", "secrets"],
   ["create", "policy", "poddisruptionbudgets"],
 ];

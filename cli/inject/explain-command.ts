@@ -12,11 +12,12 @@ import { withLabels } from "../../kube/selector.ts";
 import { LABEL } from "../../model/names.ts";
 import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import { at, type JsonObject } from "../../webhook/json.ts";
+import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { kindNamedIn, resolveGroup } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
-import { lacksPods, readSource, type Source } from "./documents.ts";
+import { lacksPods, parseSource, readSource, type Source } from "./documents.ts";
 import { type ExplainStyle, type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { indexObjects } from "./in-files.ts";
 import { offlineContext } from "./inject-command.ts";
@@ -28,7 +29,7 @@ export function explainCommand(): Command {
   const command = withTarget(
     new Command("explain").argument(
       "<what...>",
-      "YAML files or their folders (- is standard input), pods, groups, or objects of groups such as deploy/NAME",
+      "YAML files or their folders (- is standard input), pods, groups, or workloads such as deploy/NAME",
     ),
   )
     .description("say whether the Redis of a file would become a group and what would change, or what a running pod has got")
@@ -42,7 +43,7 @@ export function explainCommand(): Command {
 async function explain(what: readonly string[], flags: Flags): Promise<number> {
   if (what.some((one) => one.trim() === "")) throw new Problem("an argument is empty: name a file or a pod");
   const sources: (Source | string)[] = [];
-  for (const one of what.flatMap(filesOf)) sources.push(isFile(one) ? await readSource(one) : one);
+  for (const one of what.flatMap(filesOf)) sources.push(isFile(one) ? await readSource(one) : await ifPlain(one, flags));
   const files = sources.filter((source) => typeof source !== "string");
   let [count, isRefused] = [0, false];
   for await (const one of explanationsOf(sources, files, flags)) {
@@ -53,6 +54,19 @@ async function explain(what: readonly string[], flags: Flags): Promise<number> {
   if (count === 0) throw new Problem(`there is nothing to explain: ${whyLacking(files).join("; ")}`);
   for (const why of whyLacking(files.filter((file) => !hasContext(file)))) process.stderr.write(`! ${harmless(why)}\n`);
   return isRefused ? EXIT.refused : EXIT.ok;
+}
+
+/** A workload that belongs to no group is explained like a file that has it, and the Services of its namespace. */
+async function ifPlain(text: string, flags: Flags): Promise<Source | string> {
+  const kind = kindNamedIn(text);
+  if (kind?.kind !== "Deployment" && kind?.kind !== "StatefulSet") return text;
+  return await onCluster(flags, async ({ kube, namespace = "default" }) => {
+    const workload = await kube.get<JsonObject>(kind.path(namespace, text.slice(text.indexOf("/") + 1))).catch(() => undefined);
+    if (workload === undefined || readWorkload(workload).optsIn) return text;
+    const services = await kube.list<JsonObject>(PATH.services(namespace));
+    const items = [workload, ...services.items.map((service) => ({ apiVersion: "v1", kind: "Service", ...service }))];
+    return parseSource(text, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  });
 }
 
 /** Whether the file has objects that matter for the workloads of other files. */

@@ -7,7 +7,7 @@ import type { GroupStatus } from "../../model/status/status.ts";
 import { workloadOfPod } from "../../model/workloads/workload-of.ts";
 import { askStatus } from "../change/follow.ts";
 import { Problem } from "../exit.ts";
-import { askHandlers } from "../handlers.ts";
+import { askOrReadStored } from "../status/stored.ts";
 import type { GroupName, Target } from "../target.ts";
 import type { SeenGroup, SeenWorkload } from "./restart-plan.ts";
 
@@ -16,14 +16,14 @@ type Workloads = Readonly<Record<SeenWorkload["kind"], readonly (Deployment | St
 /** @throws Problem if the handlers do not answer or have no such group */
 export async function readGroup(target: Target, group: GroupName): Promise<SeenGroup> {
   const [pods, workloads] = await readObjects(target, group.namespace, `${LABEL.cluster}=${group.cluster}`);
-  return seenGroup(await askStatus(target, group), pods, workloads);
+  return seenGroup(await askStatus(target, group, askOrReadStored), pods, workloads);
 }
 
 /** @throws Problem unless the handlers report each group that has pods, because it would be left out without a word */
 export async function readAllGroups(target: Target): Promise<SeenGroup[]> {
   const { namespace } = target;
   const [pods, workloads] = await readObjects(target, namespace, LABEL.cluster);
-  const answer = await askHandlers(target);
+  const answer = await askOrReadStored(target);
   if (!answer.ok) throw new Problem(`no status from the handlers: ${answer.why}`);
   const podsByGroup = Map.groupBy(pods, ({ metadata }) => `${metadata?.namespace}/${metadata?.labels?.[LABEL.cluster]}`);
   const reported = new Set(answer.groups.map((one) => `${one.namespace}/${one.cluster}`));

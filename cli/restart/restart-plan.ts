@@ -80,6 +80,7 @@ function troubleOf(group: SeenGroup): string | undefined {
   const { state, writes, intended, survival, members, notes } = group.status;
   if (intended !== undefined) return `it is ${intended.condition}`;
   if (writes?.accepted === false) return writesText(writes);
+  if (state === "handover") return "it is in a switchover";
   if (state !== "ok") {
     const warning = notes.find(({ level }) => level !== "info");
     return `its state is ${state}${warning === undefined ? "" : ` (${warning.reason})`}`;

@@ -1,6 +1,6 @@
 /**
- * The admin port: plain HTTP for probes, Prometheus, the status page and the command line tool. Any pod can reach this
- * port, so it shows no secrets and changes nothing.
+ * The admin port: plain HTTP, which changes nothing. Any pod can read the probes and the metrics. The status and the page
+ * answer only on the loopback address, which people reach by a port-forward, so the API server checks their rights.
  */
 
 import type { IncomingHttpHeaders } from "node:http";
@@ -27,6 +27,10 @@ export interface AdminOptions {
   idleMs?: number;
 }
 
+const FOR_EVERYBODY: ReadonlySet<string> = new Set(["/healthz", "/readyz", "/metrics"]);
+/** Tested on the address that was called. The caller's own address is a loopback address behind the proxy of a service mesh. */
+const LOOPBACK = /^(::1|(::ffff:)?127\.0\.0\.1)$/;
+
 export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminOptions): FastifyInstance {
   const app = fastify({
     logger: false,
@@ -36,8 +40,12 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
   });
   limitConnections(app.server, MAX_CONNECTIONS);
   gateRequests(app.server, { bodies: false });
-  app.addHook("onRequest", async ({ headers, hostname }, reply) => {
+  app.addHook("onRequest", async ({ headers, hostname, socket, routeOptions }, reply) => {
     if (mayBeRebound(hostname, headers)) return reply.code(421).send("use localhost, an address, or a name that ends in .svc\n");
+    if (!FOR_EVERYBODY.has(routeOptions.url ?? "") && !LOOPBACK.test(socket.localAddress ?? ""))
+      return reply
+        .code(403)
+        .send("the status is served only on localhost: use redis-ha 0.8.0 or newer, or kubectl port-forward\n");
     return undefined;
   });
   const countUnsent = connectionLimit(MAX_UNSENT);

@@ -36,7 +36,7 @@ export function serveCommand(): Command {
     // The port flags have no environment variables. REDIS_HA_WEBHOOK_PORT would collide with the variable that
     // Kubernetes sets automatically for the Service redis-ha-webhook.
     .addOption(
-      new Option("--admin-port <port>", "plain HTTP: the page, /healthz /readyz /metrics /groups")
+      new Option("--admin-port <port>", "plain HTTP: /healthz /readyz /metrics; on localhost also the page and /groups")
         .default(ADMIN_PORT)
         .argParser(wholeNumber),
     )

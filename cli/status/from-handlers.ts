@@ -1,5 +1,5 @@
 /** Converts a group's status from the handlers into the form that `redis-ha status` prints, without side effects. */
-import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
+import { reasonOfPeriod } from "../../model/status/change-reason.ts";
 import { remarksOf } from "../../model/status/pod-remarks.ts";
 import type { GroupStatus, MemberStatus } from "../../model/status/status.ts";
 import { duration } from "../terminal.ts";
@@ -21,16 +21,14 @@ export function fromHandlers(status: GroupStatus, readAt: number): PrintedGroup 
     unreached: status.unreached,
     passing: status.passing,
     work: status.work,
+    warnings: status.warnings,
     halted,
     notices: notes.map(({ reason, message }) => ({ reason, message })),
     master,
     freshest: status.candidates[0]?.pod,
     replicas: { attached: redis.attached, all: redis.all - (master === undefined ? 0 : 1) },
     masterSince: since,
-    masterReason:
-      since === undefined || record === undefined
-        ? undefined
-        : reasonOfChange(record.reason, timelineOfRecord(record, changes)?.kind),
+    masterReason: since === undefined || record === undefined ? undefined : reasonOfPeriod(record, changes),
     service: service.exists ? service.name : "",
     outside: service.outside,
     leadsTo: service.leadsTo === undefined ? [] : [service.leadsTo],

@@ -13,6 +13,8 @@ import { kubeletStatus, remarksOf } from "../../model/status/pod-remarks.ts";
 import type { GroupName } from "../target.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
 
+export const NOT_ASKED = "not asked";
+
 export interface Objects {
   readonly pods: readonly Pod[];
   readonly services: readonly Service[];
@@ -110,7 +112,7 @@ function printedPod(pod: Pod, routed: readonly string[]): PrintedPod {
     offset: undefined,
     lagBytes: undefined,
     keys: undefined,
-    sentinel: labels[LABEL.sentinel] === "true" ? "not asked" : "",
+    sentinel: labels[LABEL.sentinel] === "true" ? NOT_ASKED : "",
     // Check ContainersReady too: while the handlers are down, the readiness gate of a crashed pod stays true.
     ready: (statusOf(IN_SYNC_GATE) ?? statusOf("Ready")) === "True" && statusOf("ContainersReady") !== "False",
     note: [

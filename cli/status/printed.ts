@@ -21,8 +21,8 @@ import type { Intended, Writes } from "../../model/status/writes.ts";
 import type { Mesh } from "../../model/workloads/mesh.ts";
 import type { Survival } from "../../model/workloads/survival.ts";
 
-/** Source of the status: the handlers, which ask every Redis and Sentinel, or the Kubernetes objects alone. */
-export type Source = "handlers" | "kubernetes";
+/** Source of the status: the handlers, the conditions that they keep on the master Service, or the other objects alone. */
+export type Source = "handlers" | "conditions" | "kubernetes";
 
 export interface PrintedPod {
   readonly name: string;
@@ -97,6 +97,8 @@ export interface PrintedGroup {
   readonly passing?: Passing | undefined;
   /** the saves, copies, loads and rewrites that run; absent: there are none, or `source` is "kubernetes" */
   readonly work?: readonly Work[] | undefined;
+  /** the reasons of the Warnings that stand; absent: there are none */
+  readonly warnings?: readonly string[] | undefined;
   readonly halted: string | undefined;
   /** current problems, in the order in which the handlers found them */
   readonly notices: readonly Pick<Note, "reason" | "message">[];

@@ -4,21 +4,21 @@ import { userServices } from "../../handlers/service/user-service.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
-import type { Pod, Service } from "../../kube/types.ts";
+import type { Service } from "../../kube/types.ts";
 import { headlessNames } from "../../model/adoption/services.ts";
 import { LABEL } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
-import { isJobPod } from "../../model/workloads/job-pods.ts";
 import { Problem } from "../exit.ts";
-import { askHandlers } from "../handlers.ts";
 import type { GroupName, Target } from "../target.ts";
 import { fromHandlers } from "./from-handlers.ts";
 import { fromKubernetes, groupsIn, masterServiceOf, type Objects } from "./from-kubernetes.ts";
+import { groupObjects } from "./objects.ts";
 import type { PrintedGroup } from "./printed.ts";
+import { askOrReadStored } from "./stored.ts";
 
 /** All groups of the target's namespace (or of all namespaces), sorted by name. */
 export async function readStatus(target: Target): Promise<PrintedGroup[]> {
-  const answer = await askHandlers(target);
+  const answer = await askOrReadStored(target);
   if (!answer.ok) return await fallback(target, answer.why);
   const groups = answer.groups.filter(({ namespace }) => target.namespace === undefined || namespace === target.namespace);
   const isComplete = answer.mayLackGroups !== true && groups.every(({ readAt }) => readAt !== undefined);
@@ -39,6 +39,10 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
  */
 export function printedGroup(status: GroupStatus, objects: Objects, now: number): PrintedGroup {
   const { namespace, cluster, readAt, halted, notes, stillServing } = status;
+  if (readAt !== undefined && status.isStored) {
+    const { pods } = fromKubernetes(objects, { namespace, cluster }, "", now);
+    return { ...fromHandlers(status, readAt), source: "conditions", pods };
+  }
   if (readAt !== undefined) return fromHandlers(status, readAt);
   const fromObjects = fromKubernetes(objects, { namespace, cluster }, "the handlers have not checked this group yet", now);
   return halted === undefined ? { ...fromObjects, notices: notes } : { ...fromObjects, state: "halted", halted, stillServing };
@@ -89,14 +93,4 @@ async function fallback(target: Target, why: string): Promise<PrintedGroup[]> {
   const objects = await groupObjects(target, target.namespace);
   const now = Date.now();
   return groupsIn(objects).map((group) => fromKubernetes(objects, group, `no status from the handlers: ${why}`, now));
-}
-
-/** Lists the pods and Services that belong to any group. If `namespace` is undefined, searches all namespaces. */
-export async function groupObjects(target: Target, namespace: string | undefined): Promise<Objects> {
-  const query = { labelSelector: LABEL.cluster };
-  const [pods, services] = await Promise.all([
-    listTrimmed<Pod>(target.kube, PATH.pods(namespace), query, (pod) => !isJobPod(pod)),
-    listTrimmed<Service>(target.kube, PATH.services(namespace), query),
-  ]);
-  return { pods, services };
 }

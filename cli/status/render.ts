@@ -6,28 +6,41 @@ import { keepsMasterless } from "../../model/archive/restore.ts";
 import { levelOf, NAMES_A_CAUSE, REASON, ROUTINE } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
 import { withHelp } from "../../model/status/causes.ts";
-import { memoryText } from "../../model/status/pod-remarks.ts";
-import { isBehind } from "../../model/status/status.ts";
+import { mebibytes, memoryText } from "../../model/status/pod-remarks.ts";
+import { shownWord } from "../../model/status/shown-word.ts";
+import { isBehind, type MemoryStatus } from "../../model/status/status.ts";
 import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
-import { unreachedText } from "../../model/status/unreached.ts";
-import { refusalOf, writesText } from "../../model/status/writes.ts";
+import { byUrgency, firstLine, nameOfGroup, type Tone, verdictOf } from "../../model/status/verdict.ts";
+import { refusalOf } from "../../model/status/writes.ts";
 import { listed } from "../../model/text/short.ts";
 import type { Risk } from "../../model/workloads/survival.ts";
 import { bytes, type Colors, duration, milliseconds, table } from "../terminal.ts";
 import { announcementText } from "./announcement-words.ts";
 import { archiveText, restoreText } from "./archive-words.ts";
-import { firstLine, stateText } from "./first-line.ts";
+import { NOT_ASKED } from "./from-kubernetes.ts";
 import { guardLines } from "./guard-words.ts";
 import type { PrintedGroup, PrintedPod } from "./printed.ts";
-import { shownWord } from "./shown-word.ts";
 
 const NONE = "-";
 
+const COLOR: Readonly<Record<Tone, keyof Colors>> = {
+  bad: "red",
+  unknown: "yellow",
+  warn: "yellow",
+  busy: "yellow",
+  ok: "green",
+  idle: "dim",
+};
+
+function stateText(group: PrintedGroup, colors: Colors): string {
+  const { word, tone } = verdictOf(group);
+  return colors[COLOR[tone]](word);
+}
+
 /** One line for each group. Groups that need attention come first. */
 export function renderList(groups: readonly PrintedGroup[], colors: Colors, now: number): string[] {
-  const isCalm = ({ state, intended }: PrintedGroup): number => Number(state === "ok" || intended !== undefined);
-  const sorted = groups.toSorted((a, b) => isCalm(a) - isCalm(b));
+  const sorted = byUrgency(groups);
   const hasArchives = groups.some(({ archive, restore }) => archive !== undefined || keepsMasterless(restore));
   const rows = sorted.map((group) => [
     group.namespace,
@@ -45,11 +58,9 @@ export function renderList(groups: readonly PrintedGroup[], colors: Colors, now:
   const notLive = groups.filter(({ source }) => source === "kubernetes");
   const names = listed(notLive.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const which = notLive.length > 0 && notLive.length < groups.length ? [`  This applies only to ${names}`] : [];
-  const refusals = sorted.flatMap(({ namespace, cluster, writes, unreached }) => {
-    if (unreached !== undefined) return [`  ${colors.yellow("!")} ${namespace}/${cluster}: ${unreachedText(unreached)}`];
-    const refusal = refusalOf(writes);
-    return refusal === undefined ? [] : [`  ${colors.red("!")} ${namespace}/${cluster}: ${writesText(refusal)}`];
-  });
+  const refusals = sorted
+    .filter(({ writes, unreached }) => (unreached ?? refusalOf(writes)) !== undefined)
+    .map((group) => `  ${colors.red("!")} ${nameOfGroup(group)}: ${verdictOf(group).answer}`);
   const causes = sorted.flatMap(({ namespace, cluster, notices }) =>
     notices
       .filter(({ reason }) => NAMES_A_CAUSE.has(reason))
@@ -88,13 +99,19 @@ export function renderGroup(group: PrintedGroup, colors: Colors, now: number, { 
   const warnings = [...sourceLines(group, colors), ...problemLines(group, colors, verbose)];
   const overview = [
     ...(group.work ?? []).map((work) => `  work     ${workText(work, duration)}`),
-    ...masterLines(group, now),
+    ...masterLines(verbose || group.restore?.step !== "done" ? group : { ...group, restore: undefined }, now),
     ...versionLines(group.pods, verbose),
   ];
   const lastChange = verbose && group.last !== undefined ? renderTimeline(group.last, colors, now) : [];
-  const sections = [warnings, overview, podLines(group.pods, colors), failoverLines(group, colors, verbose), lastChange];
+  const sections = [
+    warnings,
+    overview,
+    podLines(group.pods, colors, verbose || group.master === undefined),
+    failoverLines(group, colors, verbose),
+    lastChange,
+  ];
   const body = sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ["", ...lines]));
-  return [firstLine(group, colors), ...progress, ...body];
+  return [firstLine(group, { ...verdictOf(group), word: stateText(group, colors) }), ...progress, ...body];
 }
 
 /** What a failover depends on. Without `verbose`, only the number of sentinels, and only if some are missing. */
@@ -102,7 +119,7 @@ function failoverLines(group: PrintedGroup, colors: Colors, verbose: boolean): s
   if (group.sentinels === undefined || group.intended !== undefined) return [];
   const { answering, known, needed } = group.sentinels;
   if (!verbose) return answering < Math.max(known, needed) ? [sentinelLine(group, colors)] : [];
-  const guards = keepsMasterless(group.restore) ? [] : guardLines(group.pods);
+  const guards = keepsMasterless(group.restore) || group.source === "conditions" ? [] : guardLines(group.pods);
   return [sentinelLine(group, colors), ...announcementLines(group), ...guards];
 }
 
@@ -155,42 +172,35 @@ function sourceLines(group: PrintedGroup | undefined, colors: Colors): string[] 
   ];
 }
 
-function podLines(pods: readonly PrintedPod[], colors: Colors): string[] {
+/** @param isWide adds the columns that help to choose a master, and the limits of the memory */
+function podLines(pods: readonly PrintedPod[], colors: Colors, isWide: boolean): string[] {
   if (pods.length === 0) return ["  no pods"];
   const rank = { master: 0, replica: 1, unknown: 2, sentinel: 3 } as const;
-  const hasClaims = pods.some(({ claim }) => claim !== undefined);
-  const claimColumn = (text: string = NONE): string[] => (hasClaims ? [text] : []);
-  const rows = [...pods]
-    .sort((a, b) => rank[a.role] - rank[b.role] || (a.name < b.name ? -1 : 1))
-    .map((pod) => [
-      `  ${pod.name}`,
-      pod.role === "master" ? colors.bold(pod.role) : pod.role,
-      pod.node ?? NONE,
-      pod.link === "up" || pod.link === "" ? pod.link || NONE : colors.yellow(shownWord(pod.link)),
-      pod.offset === undefined ? NONE : String(pod.offset),
-      pod.lagBytes === undefined ? NONE : bytes(pod.lagBytes),
-      pod.keys === undefined ? NONE : String(pod.keys),
-      pod.sentinel === "ok" || pod.sentinel === "" ? pod.sentinel || NONE : colors.yellow(pod.sentinel),
-      pod.ready === undefined ? NONE : pod.ready ? "yes" : colors.yellow("no"),
-      pod.memory === undefined ? NONE : memoryText(pod.memory),
-      ...claimColumn(pod.claim),
-      colors.yellow(pod.note),
-    ]);
-  const head = [
-    "  POD",
-    "ROLE",
-    "NODE",
-    "LINK",
-    "OFFSET",
-    "LAG",
-    "KEYS",
-    "SENTINEL",
-    "IN SYNC",
-    "MEMORY",
-    ...claimColumn("PVC"),
-    "",
-  ];
-  return table([head.map(colors.dim), ...rows]);
+  const sorted = pods.toSorted((a, b) => rank[a.role] - rank[b.role] || (a.name < b.name ? -1 : 1));
+  const unless = (usual: string, text: string): string | undefined =>
+    text === "" || text === NOT_ASKED ? undefined : text === usual ? text : colors.yellow(text);
+  const columns: Record<string, (pod: PrintedPod) => string | number | undefined> = {
+    "  POD": ({ name }) => `  ${name}`,
+    ROLE: ({ role }) => (role === "master" ? colors.bold(role) : role),
+    NODE: ({ node }) => node,
+    LINK: ({ link }) => unless("up", shownWord(link)),
+    OFFSET: ({ offset }) => (isWide ? offset : undefined),
+    LAG: ({ lagBytes }) => (lagBytes === undefined ? undefined : bytes(lagBytes)),
+    KEYS: ({ keys }) => keys,
+    SENTINEL: ({ sentinel }) => (isWide || sentinel !== "ok" ? unless("ok", sentinel) : undefined),
+    "IN SYNC": ({ ready }) => (ready === undefined ? undefined : unless("yes", ready ? "yes" : "no")),
+    MEMORY: ({ memory, role }) => memory && (isWide ? memoryText(memory) : shortMemory(memory, role === "master")),
+    PVC: ({ claim }) => (isWide ? claim : undefined),
+  };
+  const shown = Object.entries(columns).filter(([, cell]) => pods.some((pod) => cell(pod) !== undefined));
+  const rows = sorted.map((pod) => [...shown.map(([, cell]) => String(cell(pod) ?? NONE)), colors.yellow(pod.note)]);
+  return table([[...shown.map(([title]) => colors.dim(title)), ""], ...rows]);
+}
+
+function shortMemory({ usedBytes, limitBytes, maxmemoryBytes = limitBytes }: MemoryStatus, withLimit: boolean): string {
+  return withLimit && maxmemoryBytes !== undefined
+    ? `${mebibytes(usedBytes)} of ${mebibytes(maxmemoryBytes)}`
+    : mebibytes(usedBytes);
 }
 
 function sentinelLine({ sentinels }: PrintedGroup, colors: Colors): string {

@@ -87,6 +87,8 @@ const GROUP = Compile(
       since: text,
       halted: text,
       stillServing: name,
+      warnings: list(name),
+      successors: list(name),
       unreached: object({ pod: name }, { mesh: name }),
       archive,
       restore,

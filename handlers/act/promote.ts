@@ -160,6 +160,7 @@ async function finish(context: ActContext, action: PromoteAction, promoted: Prom
   const { member, replid, epoch, stopwatch } = promoted;
   const routed = await writeRoute(context, member.pod, epoch, action.reason, replid, {
     ends: action.ends,
+    isEmpty: action.isEmpty,
     tookMs: stopwatch.elapsedMs,
   });
   // Stop if the Service already has a higher epoch. Usually a newer leader has promoted another server.

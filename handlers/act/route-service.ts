@@ -106,12 +106,14 @@ async function readAgain(
 function settledMeanwhile(
   service: ServiceFact,
   group: GroupId,
-  { pod, epoch }: ChangeOfMaster,
+  { pod, epoch, isEmpty }: ChangeOfMaster,
   mayBeOwn: boolean,
 ): Taken | ActResult | undefined {
   const { record } = service;
   if (record === undefined) return undefined;
   if (record.epoch > epoch && record.uid !== pod.uid) return refused(`the Service already records epoch ${record.epoch}`);
+  // Another process may have been faster, but only the one that has promoted knows of the loss.
+  if (isEmpty && !record.isEmpty) return undefined;
   return isRouted(service, group, pod, epoch) ? { record, mayBeOwn } : undefined;
 }
 

@@ -18,6 +18,7 @@ interface Meaning {
 const MEANINGS: Readonly<Record<WritePurpose, Meaning>> = {
   route: { what: "move Service", consequence: "clients would not reach another master, and planned changes of master wait" },
   record: { what: "annotate Service", consequence: "the group cannot store its state, such as its first master or a request" },
+  condition: { what: "write the conditions of Service", consequence: "kubectl wait and the group's team see an old state" },
   service: { what: "create or repair Service", consequence: "clients and pods cannot rely on that name" },
   exposure: {
     what: "change the type of Service",

@@ -129,6 +129,7 @@ function describe({ method, path, body, query }: Write): Pick<FailedWrite, "purp
   let purpose = PURPOSE_OF_RESOURCE[resource] ?? "other";
   if (resource === "pods") purpose = subresource === "eviction" ? "eviction" : "pod";
   if (resource === "services") purpose = method === "POST" ? "service" : purposeOfServicePatch(content);
+  if (resource === "services" && subresource === "status") purpose = "condition";
   return {
     purpose,
     name: name ?? content.metadata?.name ?? "",

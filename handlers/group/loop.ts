@@ -14,6 +14,7 @@ import { decide } from "../policies/decide.ts";
 import { GroupNotifier } from "../shared/notifier.ts";
 import type { GroupOptions, GroupView } from "../shared/source.ts";
 import { CarryOut } from "./carry-out.ts";
+import { Conditions } from "./conditions.ts";
 import { FailedWrites } from "./failed-writes.ts";
 import { pauseBeforeNextRound } from "./next-round.ts";
 import { GroupObjects } from "./objects.ts";
@@ -56,10 +57,11 @@ export class Group {
       recordTimeline: (timeline) => this.#record(timeline),
       onService: () => objects.followMasterService(),
     });
+    const conditions = new Conditions(options);
     this.#rounds = new Rounds({
       schedule: options.schedule ?? new Schedule(),
       namespace: options.group.namespace,
-      round: () => this.#round(),
+      round: () => this.#round().then(() => conditions.keep(() => this.view())),
       state: () => this.#plan?.state,
       needsMaster: () => this.#needsMaster(),
       leads: () => options.source.leading(),
@@ -144,6 +146,7 @@ export class Group {
       halted: this.#objects.halted ?? this.#objects.tls.halted,
       plainPod,
       standing: this.#notifier.standing,
+      workloadsWant: this.#options.workloadsWant?.(),
       waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),
       ...(certificate === undefined ? {} : { certificateUntil: certificate.until }),

@@ -44,7 +44,7 @@ export async function answerMisplacedRequests(options: GroupOptions, notifier: G
       );
     if (key === REQUEST.handover && (await annotate())) continue;
     const command = ADVICE.requestOnMasterService(group.namespace, master, `${key}=${value}`).text;
-    notifier.reportAlsoOn(
+    notifier.reportOn(
       { apiVersion: "v1", kind: "Service", namespace: group.namespace, name, uid },
       REASON.RequestRefused,
       `redis-ha did not carry out ${key} on Service ${name}, and removed it. This group takes requests on Service ${master}: ${command}`,

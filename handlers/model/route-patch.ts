@@ -11,6 +11,7 @@ export interface ChangeDetails {
   readonly ends?: Restoration | undefined;
   readonly cause?: string | undefined;
   readonly tookMs?: number | undefined;
+  readonly isEmpty?: true | undefined;
 }
 
 export interface ChangeOfMaster extends ChangeDetails {
@@ -61,14 +62,15 @@ export function routePatch(facts: Facts, service: ServiceFact, change: ChangeOfM
  */
 function recordAfter(before: MasterRecord | undefined, change: ChangeOfMaster): MasterRecord {
   const { pod, epoch, replid } = change;
-  const ownRecord = change.ends === undefined && before?.uid === pod.uid ? before : undefined;
+  const ownRecord = change.ends === undefined && !change.isEmpty && before?.uid === pod.uid ? before : undefined;
   let origin: Pick<MasterRecord, "reason" | "since"> & ChangeDetails = change;
   if (ownRecord !== undefined) origin = isClaim(ownRecord) ? { ...change, reason: REASON.Bootstrapped } : ownRecord;
-  const { reason, since, cause, tookMs } = origin;
+  const { reason, since, cause, tookMs, isEmpty } = origin;
   return {
     ...masterRecordOf(pod, epoch, reason, replid, since),
     ...(cause === undefined ? {} : { cause }),
     ...(tookMs === undefined ? {} : { tookMs }),
+    ...(isEmpty && { isEmpty }),
   };
 }
 

@@ -17,6 +17,7 @@ import { limits } from "./diagnosis/limits.ts";
 import { longWork } from "./diagnosis/long-work.ts";
 import { serverErrors } from "./diagnosis/server-errors.ts";
 import { stalls } from "./diagnosis/stalls.ts";
+import { startedEmpty } from "./diagnosis/started-empty.ts";
 import { awaitRestart } from "./failover/await-restart.ts";
 import { failover } from "./failover/failover.ts";
 import { fence } from "./failover/fence.ts";
@@ -288,6 +289,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },
   { policy: keptFiles, does: "names the data files that a replaced master has kept, or had no room for", everyRound: true },
+  { policy: startedEmpty, does: "warns that the group has lost all its data in an outage", everyRound: true },
   { policy: limits, does: "warns of a limit of memory, connections or buffers", everyRound: true },
   { policy: growth, does: "scales an adopted Deployment to its other pods when its rollout has ended", everyRound: true },
   {

@@ -161,6 +161,7 @@ export function asRecord(value: unknown): MasterRecord | undefined {
     ...(owner === undefined ? {} : { owner }),
     ...(replid === undefined ? {} : { replid }),
     ...(cause === undefined ? {} : { cause }),
+    ...(field("isEmpty") === true && { isEmpty: true }),
     ...(typeof tookMs === "number" && Number.isSafeInteger(tookMs) && tookMs >= 0 ? { tookMs } : {}),
   };
 }

@@ -40,12 +40,6 @@ const MAX_REPORTED = 200;
  */
 const RATE = { reports: 100, periodMs: 60_000 } as const;
 
-/**
- * The maximum number of objects that get an Event for one report. Without this limit, a group with one workload per pod
- * would cause one Event per pod.
- */
-const MAX_INVOLVED = 16;
-
 interface Reported {
   readonly reason: Reason;
   readonly message: string;
@@ -116,11 +110,10 @@ export class GroupNotifier {
       this.#send(reason, message, !EVENT_FROM_LEADER_ONLY.has(reason) || this.#options.source.leading(), fields);
   }
 
-  /** Like `report`, with an Event on one more object: the one at which the user is looking. */
-  reportAlsoOn(object: ObjectRef, reason: Reason, message: string): void {
-    const { reporter, group, source } = this.#options;
-    const involved = [object, ...source.involved()].slice(0, MAX_INVOLVED);
-    if (this.#admit(reason)) reporter.report({ reason, message, ...group, involved });
+  /** Like `report`, with the Event on the object at which the user is looking. */
+  reportOn(object: ObjectRef, reason: Reason, message: string): void {
+    const { reporter, group } = this.#options;
+    if (this.#admit(reason)) reporter.report({ reason, message, ...group, involved: [object] });
   }
 
   /** Writes a log line, but no Event. Rate-limited, because a malicious server can trigger a line in every round. */
@@ -147,7 +140,7 @@ export class GroupNotifier {
 
   #send(reason: Reason, message: string, event: boolean, fields?: Readonly<Record<string, unknown>>): void {
     const { reporter, group, source } = this.#options;
-    const involved = event ? source.involved().slice(0, MAX_INVOLVED) : [];
+    const involved = event ? source.involved().slice(0, 1) : [];
     reporter.report({ reason, message, ...group, involved, ...(fields === undefined ? {} : { fields }) });
   }
 }

@@ -71,7 +71,7 @@ export interface GroupSource {
   networkPolicies(): NetworkPolicyFacts;
   /** the time in ms until kube-proxy can apply a change without delay; 0: it can do so now */
   proxiesFreeInMs(): number;
-  /** the objects that get the group's Events: the master Service and the workloads, or the pods if both are unknown */
+  /** the master Service and the workloads, or the pods if both are unknown. The first gets the group's Events */
   involved(): ObjectRef[];
   /** the name of the group's master Service, or the name that it should have */
   masterServiceName(): string;
@@ -99,6 +99,7 @@ export interface GroupOptions {
   readonly pools?: Pools;
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
+  readonly workloadsWant?: () => WorkloadsWant | undefined;
   readonly argoCd?: ArgoCd;
   /** absent: the places of the pods are not judged */
   readonly placement?: { of(namespace: string, memory: SpreadMemory | undefined): PlacementFacts } | undefined;

@@ -105,12 +105,13 @@ function serviceOf({ masterService: service, members, settings, group }: GroupFa
   };
 }
 
-const periodOf = ({ pod, volume, since, reason, epoch }: MasterRecord): MasterPeriod => ({
+const periodOf = ({ pod, volume, since, reason, epoch, isEmpty }: MasterRecord): MasterPeriod => ({
   pod,
   ...(volume === undefined ? {} : { volume }),
   since,
   reason,
   epoch,
+  ...(isEmpty && { isEmpty }),
 });
 
 function candidatesOf(facts: GroupFacts): Candidate[] {

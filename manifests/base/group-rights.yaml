@@ -24,6 +24,10 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]
+  # The conditions of the master Service. handlers-policy.yaml allows nothing else in its status.
+  - apiGroups: [""]
+    resources: [services/status]
+    verbs: [patch]
   # The handlers delete the EndpointSlices that release 0.4.0 wrote. handlers-policy.yaml allows no others.
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]

@@ -12,6 +12,7 @@ resources:
   - bindings.yaml
   - webhook-rights.yaml
   - scale-rights.yaml
+  - team-rights.yaml
   - service.yaml
   - handlers.yaml
   - deployment.yaml

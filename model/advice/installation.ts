@@ -38,7 +38,7 @@ export const ON_INSTALLATION = {
   ),
   openAdminPort: change(
     () =>
-      "let the control plane reach that port of the handlers, which redis-ha switchover and promote need (docs/production.md#managed-clusters)",
+      "let the control plane reach that port, so that doctor can ask why a pod is not ready (docs/production.md#managed-clusters)",
   ),
   checkInNamespace: look(
     () => "run redis-ha doctor -n NAMESPACE for a namespace that may have groups, with the right to create Deployments there",

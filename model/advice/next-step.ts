@@ -66,7 +66,8 @@ function ofState(group: AdvisedGroup): Advice | string | undefined {
   const forWrites = refusalOf(group.writes)?.help;
   if (forWrites !== undefined || group.intended !== undefined || state === "unknown") return forWrites;
   if (group.pods?.length === 0) return ADVICE.findRefusals(group.namespace);
-  if (passing !== undefined && state !== "ok") return ADVICE.waitFor(passing.waitsFor);
+  const hasFix = group.notices.some(({ reason }) => reason === REASON.ServerKilled) && state === "degraded";
+  if (passing !== undefined && state !== "ok" && !hasFix) return ADVICE.waitFor(passing.waitsFor);
   const hasNoMaster = state === "masterless" || state === "waiting";
   return hasNoMaster && !stands(group, REASON.Stalled) ? ADVICE.watchThenSeeWarnings(group) : undefined;
 }

@@ -15,6 +15,9 @@ export const ON_VERSIONS = {
     const setImage = onWorkload(workload, "set image", shell`${container}=${image}`);
     return say`give all pods the master's image, also in your manifest: ${setImage}`;
   }),
+  undoRollout: change(
+    (workload: AdvisedWorkload) => say`To go back to the former image: ${onWorkload(workload, "rollout undo")}`,
+  ),
   undoOlderImage: change(
     (workload: AdvisedWorkload) =>
       say`set the newer image again, also in your manifest. If the last change has replaced it, run: ${onWorkload(workload, "rollout undo")}`,

@@ -1,5 +1,6 @@
 /** Finds out why a pod became the master, using the master record and the timeline of the change. */
 import { REASON, type Reason } from "../reasons.ts";
+import type { MasterPeriod } from "./status.ts";
 import type { Timeline } from "./timeline.ts";
 
 const REASON_OF_KIND: Readonly<Record<string, Reason>> = {
@@ -18,6 +19,10 @@ export function reasonOfChange(recorded: string, kind: string | undefined): stri
   const isKnown = kind !== undefined && Object.hasOwn(REASON_OF_KIND, kind);
   return recorded === REASON.MasterRouted && isKnown ? (REASON_OF_KIND[kind] ?? recorded) : recorded;
 }
+
+/** The reason to show for a master record. */
+export const reasonOfPeriod = (period: MasterPeriod, changes: readonly Timeline[]): string =>
+  period.isEmpty ? REASON.StartedEmpty : reasonOfChange(period.reason, timelineOfRecord(period, changes)?.kind);
 
 export interface ChangeOutline {
   readonly kind: string;

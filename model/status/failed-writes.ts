@@ -11,6 +11,7 @@
 export type WritePurpose =
   | "route"
   | "record"
+  | "condition"
   | "service"
   | "exposure"
   | "pod"

@@ -87,6 +87,8 @@ export interface Passing {
 export interface GroupStatus extends GroupSummary {
   /** whether this status comes from the redis-ha pod that holds the Lease; only that pod's `notes` are authoritative */
   readonly leading: boolean;
+  /** it was read from the conditions of the master Service (conditions.ts), so nothing is known about the single servers */
+  readonly isStored?: true;
   /** why the group is halted, as `REASON: message`; absent if it is not */
   readonly halted?: string;
   /** redis-ha cannot manage the group at all, for example because its Secret is missing; requests have no effect */
@@ -152,6 +154,8 @@ export interface MasterPeriod {
   /** a reason of model/reasons.ts */
   readonly reason: string;
   readonly epoch: number;
+  /** the group had lost all its data when this pod became the master */
+  readonly isEmpty?: true;
 }
 
 export interface MemberStatus extends Pick<Reach, "mesh"> {

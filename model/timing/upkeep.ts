@@ -110,6 +110,8 @@ export const CAUSES = {
   forkStallMs: 300_000,
   /** How long the status shows a single occurrence, such as a kill. */
   shownMs: 900_000,
+  /** The same for a start without the data, which may happen at night. */
+  emptyShownMs: 43_200_000,
   /** A warning outlasts its condition by this time, so that a condition that comes and goes gives one Event. */
   lingerMs: 30_000,
 } as const;

@@ -1,4 +1,5 @@
 /** Shows the latest changes of master and the former masters. Only the steps of the newest change are expanded. */
+import { reasonOfPeriod } from "../../model/status/change-reason.ts";
 import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { absolute, milliseconds } from "../model/format.ts";
@@ -102,7 +103,7 @@ function axis(ticks: StepChart["ticks"], total: number): Piece {
   );
 }
 
-export function historyView({ record, history, master }: GroupDetail, now: number): Piece {
+export function historyView({ record, history, master, changes }: GroupDetail, now: number): Piece {
   const periods = [...(record === undefined ? [] : [record]), ...history];
   return h(
     "section",
@@ -128,7 +129,7 @@ export function historyView({ record, history, master }: GroupDetail, now: numbe
             h(
               "tbody",
               {},
-              periods.map(({ pod, since, reason, epoch }, at) =>
+              periods.map(({ pod, since, epoch, ...rest }, at) =>
                 h(
                   "tr",
                   { key: `${pod}${since}` },
@@ -141,7 +142,7 @@ export function historyView({ record, history, master }: GroupDetail, now: numbe
                       : undefined,
                   ),
                   h("td", {}, when(Date.parse(since), now)),
-                  h("td", {}, spaced(reason)),
+                  h("td", {}, spaced(reasonOfPeriod({ pod, since, epoch, ...rest }, changes))),
                   h("td", { class: "number" }, epoch),
                 ),
               ),

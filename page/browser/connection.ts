@@ -44,7 +44,7 @@ export class Stream {
 
   /** Reconnects if the stream has become silent. Call it regularly. */
   check(): void {
-    // The first message may need longer, for example through the proxy of the API server.
+    // The first message may need longer, for example through a port-forward.
     const waitMs = this.#state.state === "open" ? RETRY_MS * 2 : FIRST_MESSAGE_MS;
     if (isLive(this.#state, Date.now()) || Date.now() - this.#openedAt < waitMs) return;
     this.#connect();
@@ -70,7 +70,10 @@ export class Stream {
       this.#state = { ...this.#state, state: "full" };
       this.#again();
     });
-    source.addEventListener("error", () => this.#again());
+    source.addEventListener("error", () => {
+      if (this.#state.state === "open") this.#state = { ...this.#state, state: "connecting" };
+      this.#again();
+    });
   }
 
   #again(): void {

@@ -6,7 +6,8 @@
 import { pictureOf } from "../model/picture.ts";
 import { type Banner, bannerOf, isLive, replicaText, staleBanner } from "../model/stale-banner.ts";
 import { verdictOf } from "../model/verdict.ts";
-import type { GroupDetail, NewsItem, Overview } from "../wire.ts";
+import { wordOf } from "../model/words.ts";
+import { type GroupDetail, NEWS_KEPT, type NewsItem, type Overview } from "../wire.ts";
 import { archiveView } from "./archive.ts";
 import { changesView, historyView } from "./changes.ts";
 import { Stream } from "./connection.ts";
@@ -18,8 +19,6 @@ import { overviewView } from "./overview.ts";
 import { moveArrows, pictureView } from "./picture.ts";
 import { startTheme } from "./theme.ts";
 import { todoView, verdictView } from "./verdict.ts";
-
-const NEWS_KEPT = 300;
 
 const byId = (id: string): HTMLElement => {
   const found = document.getElementById(id);
@@ -90,10 +89,16 @@ function drawNow(): void {
   render(byId("live"), liveView(live));
   const main = byId("main");
   main.classList.toggle("old", !live && overview !== undefined);
-  if (wanted === undefined) render(main, overview === undefined ? waiting() : overviewView(overview, serverNow, search));
-  else render(main, groupView(wanted, serverNow, live));
+  const focused = document.activeElement;
+  const aged = <Group>(one: Group): Group => (live ? one : { staleSince: stream.connection.heardAt, ...one });
+  const shown = group && aged(group);
+  if (wanted !== undefined) render(main, groupView(wanted, shown, serverNow, live));
+  else if (overview === undefined) render(main, waiting());
+  else render(main, overviewView({ ...overview, groups: overview.groups.map(aged) }, serverNow, search));
+  // A row that has moved has lost the focus.
+  if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
   moveArrows(main);
-  document.title = titleOf(wanted);
+  document.title = wanted !== undefined && shown ? `${wordOf(shown).word} · ${shown.cluster} · redis-ha` : "redis-ha";
   const title = document.getElementById("title");
   if (shouldFocusTitle && title !== null) {
     shouldFocusTitle = false;
@@ -120,12 +125,7 @@ function liveView(live: boolean): Piece[] {
   ];
 }
 
-function titleOf(wanted: string | undefined): string {
-  if (wanted === undefined || !group) return "redis-ha";
-  return `${verdictOf(group, []).state.word} · ${group.cluster} · redis-ha`;
-}
-
-function groupView(wanted: string, now: number, live: boolean): Piece[] {
+function groupView(wanted: string, group: GroupDetail | null | undefined, now: number, live: boolean): Piece[] {
   const back = h("p", { class: "back" }, h("a", { href: "#/" }, "← All groups"));
   if (group === undefined) return [back, ...waiting()];
   if (group === null) {
@@ -141,7 +141,7 @@ function groupView(wanted: string, now: number, live: boolean): Piece[] {
   }
   const items = newsOf(group, news);
   const verdict = verdictOf(group, news);
-  const stale = staleBanner(group);
+  const stale = live ? staleBanner(group) : undefined;
   return [
     back,
     h(
@@ -168,6 +168,7 @@ function groupView(wanted: string, now: number, live: boolean): Piece[] {
 
 function navigate(): void {
   group = undefined;
+  news = [];
   stream.open(chosen());
   draw();
 }

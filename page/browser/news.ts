@@ -6,8 +6,6 @@ import type { GroupDetail, NewsItem, ServingPod } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
 import { glyph } from "./glyphs.ts";
 
-const SHOWN = 60;
-
 export const newsOf = (group: GroupDetail, news: readonly NewsItem[]): NewsItem[] =>
   news.filter(({ namespace, cluster }) => namespace === group.namespace && cluster === group.cluster);
 
@@ -22,7 +20,7 @@ export function newsView(items: readonly NewsItem[], replica: ServingPod | undef
     h(
       "div",
       { class: "news", role: "log", "aria-relevant": "additions", "aria-labelledby": "news", tabindex: 0 },
-      h("ol", {}, [...items].reverse().slice(0, SHOWN).map(itemView)),
+      h("ol", {}, [...items].reverse().map(itemView)),
     ),
   );
 }

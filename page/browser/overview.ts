@@ -1,10 +1,10 @@
 /** The list of all groups, the worst state first. */
 
 import { workText } from "../../model/servers/work.ts";
-import { refusalOf, writesText } from "../../model/status/writes.ts";
+import { byUrgency } from "../../model/status/verdict.ts";
 import { plural } from "../../model/text/plural.ts";
 import { bytes, duration } from "../model/format.ts";
-import { type StateWord, spaced, wordOf } from "../model/words.ts";
+import { asJudged, spaced, wordOf } from "../model/words.ts";
 import type { GroupRow, Overview } from "../wire.ts";
 import { h, type Piece } from "./dom.ts";
 import { lasting, podName } from "./elements.ts";
@@ -32,10 +32,11 @@ export function overviewView({ groups, replica }: Overview, now: number, search:
       ),
     ];
   }
-  const sorted = groups.filter((row) => matches(row, search)).sort((a, b) => wordOf(a).urgency - wordOf(b).urgency);
+  const all = byUrgency(groups.map((row) => ({ ...asJudged(row), row }))).map(({ row }) => row);
+  const sorted = all.filter((row) => matches(row, search));
   return [
     h("h1", { tabindex: -1, id: "title" }, "Groups"),
-    h("p", { class: "lead", id: "summary" }, summary(groups)),
+    h("p", { class: "lead", id: "summary" }, summary(all)),
     ...(groups.length >= SEARCH_FROM || search !== "" ? [searchView(search, sorted.length)] : []),
     h(
       "ul",
@@ -70,10 +71,8 @@ function searchView(search: string, found: number): Piece {
 }
 
 function summary(groups: readonly GroupRow[]): string {
-  const counts = new Map<StateWord, number>();
-  for (const word of groups.map(wordOf)) counts.set(word, (counts.get(word) ?? 0) + 1);
-  const parts = [...counts].sort(([a], [b]) => a.urgency - b.urgency);
-  return `${plural(groups.length, "group")}: ${parts.map(([{ word }, count]) => `${count} ${word.toLowerCase()}`).join(", ")}.`;
+  const parts = [...Map.groupBy(groups, (row) => wordOf(row).word)].map(([word, same]) => `${same.length} ${word}`);
+  return `${plural(groups.length, "group")}: ${parts.join(", ")}.`;
 }
 
 function rowView(row: GroupRow, now: number): Piece {
@@ -108,11 +107,12 @@ function rowView(row: GroupRow, now: number): Piece {
 }
 
 /** A second line for what the state's word does not say: why writes fail, how far a change is, or the Warnings. */
-function remarkView({ writes, intended, work = [], warnings = [], staleSince }: GroupRow): Piece | undefined {
+function remarkView(row: GroupRow): Piece | undefined {
+  const { intended, work = [], warnings = [], staleSince } = row;
   if (staleSince !== undefined) return undefined;
-  const refusal = refusalOf(writes);
+  const { tone, answer } = wordOf(row);
   const remarks = [
-    ...(refusal === undefined ? [] : [writesText(refusal)]),
+    ...(tone === "ok" || answer === "" ? [] : [answer]),
     ...(intended === undefined ? [] : [intended.progress]),
     ...work.map((one) => workText(one, duration)),
     ...(warnings.length === 0 ? [] : [`warnings: ${warnings.map(spaced).join(", ")}`]),

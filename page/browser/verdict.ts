@@ -2,7 +2,7 @@
  * Renders the summary of a group: its state, its master, the time and the reason of the last change of master, any loss
  * of data, and advice for the user.
  */
-import { absolute } from "../model/format.ts";
+import { absolute, sentence } from "../model/format.ts";
 import { messageParts } from "../model/message-commands.ts";
 import type { Verdict } from "../model/verdict.ts";
 import { spaced } from "../model/words.ts";
@@ -37,7 +37,7 @@ export function verdictView(verdict: Verdict, now: number): Piece {
       answer(
         "Why",
         h("span", { class: "big" }, why === undefined ? "–" : spaced(why.reason)),
-        why === undefined ? undefined : `${why.text}${why.cause === undefined ? "" : ` ${why.cause}.`}`,
+        why === undefined ? undefined : `${why.text}${why.cause === undefined ? "" : ` ${sentence(why.cause)}`}`,
       ),
       answer(
         "Data lost",

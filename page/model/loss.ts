@@ -27,6 +27,9 @@ const CLOCK_SKEW_MS = 2000;
 
 /** @param record the current master record */
 export function lossOf(group: GroupDetail, record: MasterPeriod, news: readonly NewsItem[]): Loss {
+  const emptied = group.notes.find(({ reason }) => reason === REASON.StartedEmpty);
+  if (emptied !== undefined || record.isEmpty)
+    return { kind: "lost", short: "All", text: "The group started without its data after all its pods were down." };
   const began = Date.parse(record.since) - CLOCK_SKEW_MS;
   const reported = news.filter(
     ({ namespace, cluster, reason, at }) =>

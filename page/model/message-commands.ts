@@ -26,7 +26,7 @@ const CHANGING = [
   `delete pod ${NAME}(?: --force)?`,
   `annotate(?: --overwrite)? (?:(?:service|pod|deployment) ${NAME}|pods -l ${OUR_KEY}=${NAME}) ${OUR_KEY}=${VALUE}(?: --overwrite)?`,
   `scale ${WORKLOAD} --replicas=\\d+`,
-  `rollout restart ${WORKLOAD}`,
+  `rollout (?:restart|undo) ${WORKLOAD}`,
 ];
 /** redis-ha runs in another namespace than the group. */
 const OF_REDIS_HA = `kubectl -n ${NAME} rollout restart deployment (?:${Object.values(DEPLOYMENT).join("|")})`;

@@ -1,18 +1,17 @@
 /** The summary of a group: which pod is the master, since when, why, whether data was lost, and what to do. Pure. */
 
-import { NAMES_A_CAUSE, REASON } from "../../model/reasons.ts";
+import { REASON } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
 import { withHelp } from "../../model/status/causes.ts";
-import { reasonOfChange, timelineOfRecord } from "../../model/status/change-reason.ts";
-import type { Note, RestoreStatus } from "../../model/status/status.ts";
-import { unreachedText } from "../../model/status/unreached.ts";
-import { refusalOf } from "../../model/status/writes.ts";
-import { REASON_OF, survivalText } from "../../model/workloads/survival.ts";
+import { reasonOfPeriod, timelineOfRecord } from "../../model/status/change-reason.ts";
+import type { Note } from "../../model/status/status.ts";
+import { verdictOf as verdictOfGroup } from "../../model/status/verdict.ts";
+import { REASON_OF } from "../../model/workloads/survival.ts";
 import type { GroupDetail, NewsItem } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
-import { bytes, clock, duration, sentence } from "./format.ts";
+import { clock, duration, sentence } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
-import { because, downWord, STATE, type StateWord, wordOf } from "./words.ts";
+import { because, downWord, type StateWord, wordOf } from "./words.ts";
 
 export interface Verdict {
   readonly state: StateWord;
@@ -58,7 +57,7 @@ function withMaster(group: GroupDetail, master: string, news: readonly NewsItem[
   // Service is patched.
   const record = group.record?.pod === master ? group.record : undefined;
   const change = record === undefined ? undefined : timelineOfRecord(record, group.changes);
-  const reason = record === undefined ? "" : reasonOfChange(record.reason, change?.kind);
+  const reason = record === undefined ? "" : reasonOfPeriod(record, group.changes);
   return {
     master,
     lastMaster: undefined,
@@ -106,54 +105,9 @@ function stateOfLastMaster({ record, members }: GroupDetail): string | undefined
 
 const RANK = { halted: 0, warning: 1, info: 2 } as const;
 
-const WARNS = "The group takes writes, but there is a warning below.";
-
-const healthyHeadline = ({ survival }: GroupDetail): string =>
-  survival === undefined ? "The group takes writes." : `The group takes writes, and ${survivalText(survival)}.`;
-
-function restoreHeadline({ step, location = "a file", progress }: RestoreStatus): string {
-  if (step === "following") return `The group is a read-only standby of ${location}, until you promote it.`;
-  if (step === "undoing") return "The restore did not finish, and the data from before comes back.";
-  const amount = progress?.total === undefined ? "" : ` (${bytes(progress.done)} of ${bytes(progress.total)})`;
-  return `The group loads ${location}${amount}, and takes no writes meanwhile.`;
-}
-
 function headlineOf(group: GroupDetail): string {
-  const { state, staleSince, intended } = group;
-  if (staleSince !== undefined)
-    return `The state at ${clock(staleSince)}, when redis-ha last read the group, was: ${STATE[state].word.toLowerCase()}.`;
-  if (group.mode !== undefined && group.restore !== undefined && state !== "halted") return restoreHeadline(group.restore);
-  const refusal = refusalOf(group.writes);
-  if (refusal !== undefined && state !== "halted" && refusal.cause !== "no-master") return sentence(refusal.message);
-  if (group.passing?.lateMaster !== undefined) return `The answer of the master ${group.passing.lateMaster} is late.`;
-  if (group.unreached !== undefined) return `${unreachedText(group.unreached)}.`;
-  if (intended !== undefined) return sentence(intended.progress);
-  return stateHeadline(group);
-}
-
-function stateHeadline(group: GroupDetail): string {
-  const { redis, sentinels, state } = group;
-  const warns = group.notes.some(({ reason }) => NAMES_A_CAUSE.has(reason));
-  switch (state) {
-    case "ok":
-      return warns ? WARNS : healthyHeadline(group);
-    case "handover":
-      return "The master is being moved; writes pause for a moment.";
-    case "halted":
-      return "redis-ha cannot manage this group safely, and waits for you. The message below says why.";
-    case "masterless":
-      return "No master is confirmed. Writes can fail.";
-    case "waiting":
-      return "There is no master yet. The message below says what redis-ha waits for.";
-    case "unknown":
-      return "This pod of redis-ha has not read the group yet.";
-    case "degraded": {
-      const problems = [
-        redis.up < redis.all ? `only ${redis.up} of ${redis.all} Redis pods answer` : "",
-        sentinels.up < sentinels.all ? `only ${sentinels.up} of ${sentinels.all} sentinels answer` : "",
-      ].filter((text) => text !== "");
-      if (warns && problems.length === 0) return WARNS;
-      return `The group takes writes${problems.length === 0 ? "" : `, but ${problems.join(" and ")}`}.`;
-    }
-  }
+  const { staleSince, intended, passing } = group;
+  if (staleSince !== undefined) return `The state at ${clock(staleSince)} was: ${verdictOfGroup(group).word}.`;
+  const parts = [wordOf(group).answer, intended?.progress, passing?.lateMaster && `it waits for ${passing.waitsFor}`];
+  return parts.flatMap((part) => (part ? [sentence(part)] : [])).join(" ");
 }

@@ -2,69 +2,36 @@
 
 import { REASON } from "../../model/reasons.ts";
 import { timelineOfRecord } from "../../model/status/change-reason.ts";
-import type { Down, GroupState } from "../../model/status/status.ts";
+import type { Down } from "../../model/status/status.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
-import { type Intended, refusalOf } from "../../model/status/writes.ts";
-import { isAtRisk } from "../../model/workloads/survival.ts";
+import { type JudgedGroup, type Verdict, verdictOf } from "../../model/status/verdict.ts";
 import type { GroupDetail, GroupRow } from "../wire.ts";
 
 export type Tone = "ok" | "busy" | "warn" | "bad" | "mute";
-/** Each state has its own symbol, so it can be recognised without colour. Only `STALE` and `unknown` share a symbol. */
 export type Shape = "check" | "arrows" | "triangle" | "clock" | "cross" | "stop" | "question";
 
-export interface StateWord {
-  readonly word: string;
+export interface StateWord extends Omit<Verdict, "tone"> {
   readonly tone: Tone;
   readonly shape: Shape;
-  /** for sorting: the worst first */
-  readonly urgency: number;
 }
 
-export const STATE: Readonly<Record<GroupState, StateWord>> = {
-  halted: { word: "Halted", tone: "bad", shape: "stop", urgency: 0 },
-  masterless: { word: "No master", tone: "bad", shape: "cross", urgency: 1 },
-  waiting: { word: "Waiting", tone: "warn", shape: "clock", urgency: 2 },
-  degraded: { word: "Degraded", tone: "warn", shape: "triangle", urgency: 3 },
-  unknown: { word: "Unknown", tone: "mute", shape: "question", urgency: 4 },
-  handover: { word: "Switchover", tone: "busy", shape: "arrows", urgency: 5 },
-  ok: { word: "Healthy", tone: "ok", shape: "check", urgency: 6 },
+const LOOKS: Readonly<Record<Verdict["tone"], Pick<StateWord, "tone" | "shape">>> = {
+  bad: { tone: "bad", shape: "cross" },
+  unknown: { tone: "mute", shape: "question" },
+  warn: { tone: "warn", shape: "triangle" },
+  busy: { tone: "busy", shape: "arrows" },
+  ok: { tone: "ok", shape: "check" },
+  idle: { tone: "mute", shape: "stop" },
 };
 
-/** Shown instead of the state if redis-ha has not read the group recently. */
-export const STALE: StateWord = { word: "Stale", tone: "mute", shape: "question", urgency: 2.5 };
+/** Nothing is known about a group whose status is out of date. */
+export const asJudged = (group: JudgedGroup & Pick<GroupRow, "staleSince">): JudgedGroup =>
+  group.staleSince === undefined ? group : { namespace: group.namespace, cluster: group.cluster, state: "unknown" };
 
-/** Shown instead of "Healthy" if one more failure can stop the group, and a person can change that. */
-const AT_RISK: StateWord = { ...STATE.degraded, word: "At risk", urgency: 3.5 };
-
-/** Shown instead of "Degraded", which would understate it. */
-const WRITES_FAIL: StateWord = { ...STATE.masterless, word: "Writes fail", urgency: 1.5 };
-
-const INTENDED: Readonly<Record<Intended["condition"], StateWord>> = {
-  adopting: { ...STATE.handover, word: "Adopting" },
-  leaving: { ...STATE.handover, word: "Leaving" },
-  stopped: { word: "Stopped", tone: "mute", shape: "stop", urgency: 7 },
-  left: { word: "Left", tone: "mute", shape: "stop", urgency: 8 },
-};
-
-/** The current state of a group in a word. */
-export function wordOf({
-  state,
-  staleSince,
-  mode,
-  survival,
-  writes,
-  intended,
-  unreached,
-}: Pick<GroupRow, "unreached" | "state" | "staleSince" | "mode" | "survival" | "writes" | "intended">): StateWord {
-  if (staleSince !== undefined) return STALE;
-  if (unreached !== undefined) return { ...STATE.degraded, word: "No answer", urgency: 2.2 };
-  const refusal = refusalOf(writes);
-  const hasMaster = state === "degraded" || (state === "handover" && refusal?.cause !== "paused");
-  if (refusal !== undefined && (hasMaster || intended !== undefined)) return WRITES_FAIL;
-  if (intended !== undefined) return INTENDED[intended.condition];
-  if (state === "ok" && isAtRisk(survival)) return AT_RISK;
-  if (mode === "following" && state === "ok") return { ...STATE.ok, word: "Following" };
-  return mode === "restoring" && state === "waiting" ? { ...STATE.waiting, word: "Restoring", tone: "busy" } : STATE[state];
+/** The verdict of `redis-ha status`, with its colour and symbol. */
+export function wordOf(group: Parameters<typeof asJudged>[0]): StateWord {
+  const verdict = verdictOf(asJudged(group));
+  return { ...verdict, ...LOOKS[verdict.tone] };
 }
 
 /** Why a pod is the master, by the reason of the master record. An unknown reason is shown as it is. */
@@ -75,6 +42,7 @@ const BECAUSE: Readonly<Record<string, string>> = {
   [REASON.FailoverBySentinel]: "Sentinel elected it by itself.",
   [REASON.HandedOver]: "A switchover, which is a planned change of master.",
   [REASON.Recovered]: "It had the best data after a total outage.",
+  [REASON.StartedEmpty]: "All pods were down, and none had data afterwards.",
   [REASON.PromotedByPerson]: "A user chose it.",
   [REASON.Restored]: "It loaded the data of a restore.",
   [REASON.Adopted]: "It took over from the plain Redis that ran before the group.",

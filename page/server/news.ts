@@ -1,49 +1,53 @@
-/** Keeps the latest notices of this process in memory, so that the page can show them. */
+/** Keeps the latest notices of each group in memory, so that the page can show them. */
 
+import type { GroupId } from "../../model/facts.ts";
 import { levelOf } from "../../model/reasons.ts";
 import { withoutInvisible } from "../../model/text/invisible.ts";
 import type { Occurrence } from "../../report/report.ts";
-import type { NewsItem } from "../wire.ts";
+import { NEWS_KEPT, type NewsItem } from "../wire.ts";
 
-/** The number of notices that are kept for all groups together. */
-const CAPACITY = 300;
-/** The maximum total length of the stored messages. Each browser that opens the page receives all of them. */
-const MAX_CHARACTERS = 100_000;
+/** Above this many notices of all groups together, the group with the most loses its oldest. Each has at most 1 KiB. */
+const CAPACITY = 10_000;
 
 export interface News {
   /** stores a notice. Never throws */
   heard(occurrence: Occurrence): void;
-  /** notices with a number above `seq`, oldest first */
-  after(seq: number): readonly NewsItem[];
-  readonly newest: number;
+  /** the group's notices with a number above `seq`, oldest first */
+  after(group: GroupId, seq: number): readonly NewsItem[];
 }
 
 export function createNews(now: () => number = Date.now): News {
-  const items: NewsItem[] = [];
+  const byGroup = new Map<string, NewsItem[]>();
   let seq = 0;
-  let characters = 0;
+  let count = 0;
+  const dropOldest = ([key, items]: [string, NewsItem[]]): void => {
+    items.shift();
+    count -= 1;
+    if (items.length === 0) byGroup.delete(key);
+  };
   return {
     heard: ({ reason, message, namespace, cluster, fields }) => {
+      if (namespace === undefined || cluster === undefined) return;
+      const key = `${namespace}/${cluster}`;
+      const items = byGroup.get(key) ?? [];
+      byGroup.set(key, items);
       seq += 1;
+      count += 1;
       const lostBytes = fields?.lostBytes;
       items.push({
         seq,
         at: now(),
         reason,
-        // Replace control characters. JSON escapes each with up to six characters, so the news could otherwise be much
-        // larger than MAX_CHARACTERS.
         message: withoutInvisible(message),
         level: levelOf(reason),
-        ...(namespace === undefined ? {} : { namespace }),
-        ...(cluster === undefined ? {} : { cluster }),
+        namespace,
+        cluster,
         ...(typeof lostBytes === "number" ? { lostBytes } : {}),
       });
-      characters += items.at(-1)?.message.length ?? 0;
-      while (items.length > CAPACITY || characters > MAX_CHARACTERS) characters -= items.shift()?.message.length ?? 0;
+      if (items.length > NEWS_KEPT) dropOldest([key, items]);
+      if (count > CAPACITY) dropOldest([...byGroup].reduce((most, one) => (one[1].length > most[1].length ? one : most)));
     },
-    after: (lastSeq) => items.filter((item) => item.seq > lastSeq),
-    get newest() {
-      return seq;
-    },
+    after: ({ namespace, cluster }, lastSeq) =>
+      byGroup.get(`${namespace}/${cluster}`)?.filter((item) => item.seq > lastSeq) ?? [],
   };
 }

@@ -115,9 +115,7 @@ function sendFile(request: FastifyRequest, reply: FastifyReply, file: Prepared |
   if (request.headers["if-none-match"] === file.etag) return reply.code(304).send();
   reply.type(file.type);
   const accepted = String(request.headers["accept-encoding"] ?? "");
-  // No Brotli for HTML. The API server's proxy decodes HTML to rewrite its links, and drops the connection if it does
-  // not support the encoding.
-  if (/\bbr\b/.test(accepted) && !file.type.startsWith("text/html")) return reply.header("content-encoding", "br").send(file.br);
+  if (/\bbr\b/.test(accepted)) return reply.header("content-encoding", "br").send(file.br);
   if (/\bgzip\b/.test(accepted)) return reply.header("content-encoding", "gzip").send(file.gzip);
   return reply.send(file.plain);
 }

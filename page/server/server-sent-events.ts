@@ -6,7 +6,6 @@
 
 import type { GroupView } from "../../handlers/shared/source.ts";
 import { steadyNow } from "../../model/clock.ts";
-import { memoizeByVersion } from "../../model/derived.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { withoutInvisible } from "../../model/text/invisible.ts";
 import { MESSAGE, type ServingPod, TICK_MS } from "../wire.ts";
@@ -78,13 +77,6 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
   let overview = "";
   /** When the cached overview expires. LOOK_MS is subtracted, because look() may notice the expiry that late. */
   let overviewDueAt = Number.NEGATIVE_INFINITY;
-
-  const newsAfter = (seq: number): string => message(MESSAGE.news, JSON.stringify(source.news.after(seq)));
-  /** The message with all notices, for new readers. It is cached until another notice arrives. */
-  const allNews = memoizeByVersion(
-    () => source.news.newest,
-    () => newsAfter(0),
-  );
 
   /**
    * Sends the changes to the readers.
@@ -158,10 +150,9 @@ export function createStreams(source: PageSource, now: () => number = steadyNow)
         reader.detail = detail;
         parts.push(message(MESSAGE.group, detail));
       }
-    }
-    if (source.news.newest > reader.news) {
-      parts.push(reader.news === 0 ? allNews() : newsAfter(reader.news));
-      reader.news = source.news.newest;
+      const news = source.news.after(reader.group, reader.news);
+      if (news.length > 0) parts.push(message(MESSAGE.news, JSON.stringify(news)));
+      reader.news = news.at(-1)?.seq ?? reader.news;
     }
     if (at - reader.tickAt >= TICK_MS) {
       reader.tickAt = at;

@@ -3,20 +3,18 @@
  * group.ts, which does not rely on the handlers.
  */
 
-import { handlerPods } from "../../cli/handlers.ts";
+import { handlerPods, readFromPod } from "../../cli/handlers.ts";
 import type { GroupId } from "../../model/facts.ts";
 import type { GroupStatus, StatusAnswer } from "../../model/status/status.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { type K8s, SYSTEM } from "./k8s.ts";
-
-const ADMIN_PORT = 8080;
 
 /** Sends a GET for `path` to the admin port of each replica of the handlers, and returns the responses. */
 async function ofEach<T>(k8s: K8s, path: string): Promise<{ pod: string; answer: T }[]> {
   return await Promise.all(
     (await handlerPods({ kube: k8s.kube, system: SYSTEM })).map(async ({ metadata }) => {
       const pod = metadata?.name ?? "";
-      return { pod, answer: await k8s.kube.get<T>(`/api/v1/namespaces/${SYSTEM}/pods/${pod}:${ADMIN_PORT}/proxy${path}`) };
+      return { pod, answer: await readFromPod<T>({ kube: k8s.kube, system: SYSTEM }, pod, path) };
     }),
   );
 }

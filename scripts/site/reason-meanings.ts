@@ -140,6 +140,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   HaltedSourcesDiffer: "several sources have data, and none continues all others",
   HaltedSourceEmptied: "the plain Redis has restarted during its adoption, and has lost its data",
   SourcePassedOver: "the group starts without the data of a source, which the message names",
+  StartedEmpty: "all pods were down, and none had data afterwards",
   StartedAnew: "the group starts without its former PVCs, which were all deleted with their workload or by `whenScaled: Delete`",
   DeadlineRenewed: "a Deployment's progress deadline begins anew, because a pod makes progress with its data",
   ScaledUp: "an adopted Deployment got its other pods",

@@ -16,7 +16,7 @@ const REDIS_8 = "docker.io/library/redis:8";
 
 const imageOf = ({ spec }: Pod): string | undefined => spec?.containers[0]?.image;
 const copyFailed = async (k8s: K8s, namespace: string): Promise<string> =>
-  (await waitForEvent(k8s, namespace, "Deployment", "cache", REASON.CopyFailed, { withinMs: STEP_MS })).message;
+  (await waitForEvent(k8s, namespace, "group", "cache", REASON.CopyFailed, { withinMs: STEP_MS })).message;
 
 test.concurrent("a canary that has become the master is taken back", LONG, async ({ k8s }) => {
   await withCache(k8s, async (cache) => {

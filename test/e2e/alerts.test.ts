@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { parseDocument } from "yaml";
+import { readFromPod } from "../../cli/handlers.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
 import type { GroupStatus, StatusAnswer } from "../../model/status/status.ts";
@@ -87,7 +88,7 @@ const status = async ({ cluster, namespace }: Scene): Promise<string> =>
 
 /** The word that the page shows for the group, from the data that the leader serves. */
 async function wordOnPage({ namespace }: Scene): Promise<string> {
-  const { groups } = await k8s.kube.get<StatusAnswer>(`/api/v1/namespaces/${SYSTEM}/pods/${await leader(k8s)}:8080/proxy/groups`);
+  const { groups } = await readFromPod<StatusAnswer>({ kube: k8s.kube, system: SYSTEM }, await leader(k8s), "/groups");
   return wordOf(groups.find((group) => group.namespace === namespace) as GroupStatus).word;
 }
 

@@ -61,7 +61,7 @@ test("a stall, a kill and a limit each get a Warning that names the cause", { ti
   const { namespace, client } = space;
   const cli = commandLine(ownCluster());
   const told = async (name: string, reason: Reason, withinMs = STALL_MS): Promise<string> => {
-    const { type, message } = await waitForEvent(k8s, namespace, "Deployment", name, reason, { withinMs });
+    const { type, message } = await waitForEvent(k8s, namespace, "group", name, reason, { withinMs });
     say(`${name}: ${reason}: ${message}`);
     expect(type).toBe("Warning");
     return message;
@@ -79,7 +79,7 @@ test("a stall, a kill and a limit each get a Warning that names the cause", { ti
   const megabyte = "redis.call('SET', 'k' .. redis.call('DBSIZE'), string.rep('x', 1000000))";
   const fillUntil = async (reason: Reason): Promise<string> =>
     await waitUntil(`the Event ${reason}`, STALL_MS, async () => {
-      const before = (await eventsSoFar(k8s, namespace, "Deployment", "small")).find((event) => event.reason === reason);
+      const before = (await eventsSoFar(k8s, namespace, "group", "small")).find((event) => event.reason === reason);
       if (before !== undefined) return await told("small", reason);
       await run("EVAL", megabyte, "0");
       throw new Error("not yet");
@@ -101,13 +101,13 @@ test("a stall, a kill and a limit each get a Warning that names the cause", { ti
   await k8s.kubectl(["-n", namespace, "scale", "deployment", "copy", "--replicas=2"]);
   await waitUntil("a Warning about the replica's buffer", STALL_MS, async () => {
     await write();
-    const events = await eventsSoFar(k8s, namespace, "Deployment", "copy");
+    const events = await eventsSoFar(k8s, namespace, "group", "copy");
     expect(events.map(({ message }) => message).join("\n")).toMatch(/client-output-buffer-limit \(.*32768/);
   });
 
   for (const [name, [, , words]] of Object.entries(STALLS)) {
     expect(await told(name, REASON.Stalled)).toMatch(words);
-    const warnings = (await eventsSoFar(k8s, namespace, "Deployment", name)).filter(({ reason }) => reason === REASON.Stalled);
+    const warnings = (await eventsSoFar(k8s, namespace, "group", name)).filter(({ reason }) => reason === REASON.Stalled);
     expect(warnings.map(({ reason, count }) => [name, reason, count])).toEqual([[name, REASON.Stalled, 1]]);
   }
   for (const command of ["status", "doctor"]) {

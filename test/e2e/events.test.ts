@@ -78,8 +78,8 @@ test("a start, a failover, a deleted Secret and the loss of all pods: the Events
   for (const { reason, type, count, message } of events) say(`${type} ${reason} ×${count}: ${message}`);
   for (const [reason, lines] of Map.groupBy(events, (event) => event.reason))
     expect(lines.length, `lines that tell ${reason}`).toBeLessThanOrEqual(MAX_LINES);
-  // The Deployment has the later Events too.
-  for (const reason of OF_THE_WORKLOAD) await waitForEvent(k8s, space.namespace, "Deployment", "cache", reason);
+  const onWorkload = await eventsSoFar(k8s, space.namespace, "Deployment", "cache");
+  expect(onWorkload.filter(({ reason }) => OF_THE_WORKLOAD.some((one) => one === reason))).toEqual([]);
   const { stdout } = await k8s.kubectl(["-n", space.namespace, "describe", "service", "cache-master"]);
   for (const reason of OF_THE_GROUP) expect(stdout).toContain(reason);
 });

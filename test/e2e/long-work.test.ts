@@ -49,7 +49,7 @@ test("a slow load shows its progress, and fails neither a probe nor the roll-out
   await seed(group, "old", KEYS, value, 0);
 
   await kubectl("rollout", "restart", "deployment/cache");
-  await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.DeadlineRenewed, { withinMs: WHOLE_MS });
+  await waitForEvent(k8s, space.namespace, "group", "cache", REASON.DeadlineRenewed, { withinMs: WHOLE_MS });
   expect(await status()).toMatch(/work +pod cache-\S+ loads the data: \d+%, about \d+ (s|min) left/);
   const [printed] = JSON.parse(await status("--json")) as PrintedGroup[];
   expect(printed?.work).toMatchObject([{ phase: "load", progressing: true }]);

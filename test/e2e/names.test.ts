@@ -61,7 +61,7 @@ test.concurrent("writes at a replica are reported, and the printed commands mend
     { writers: 1, pauseMs: 200 },
   );
   const advice = ADVICE.leadToMaster({ namespace, cluster: "cache" }, ["cache-pods"]);
-  await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.WritesAtReplica, {
+  await waitForEvent(k8s, namespace, "group", "cache", REASON.WritesAtReplica, {
     withinMs: STEP_MS,
     containing: advice.text,
   });
@@ -83,7 +83,7 @@ test.concurrent("writes at a replica are reported, and the printed commands mend
   await waitUntil("all pods again", STEP_MS, async () => {
     expect(await kubectl("get", "service", "cache-pods", "-o", "jsonpath={.spec.selector}")).toBe('{"app":"cache"}');
   });
-  await waitForEvent(k8s, namespace, "StatefulSet", "cache", REASON.ForeignReplica, {
+  await waitForEvent(k8s, namespace, "group", "cache", REASON.ForeignReplica, {
     withinMs: STEP_MS,
     containing: "Deployment reports",
   });
@@ -101,7 +101,7 @@ test.concurrent("a hand-over with default clients is no write at a replica", LIM
   // Nothing is to happen, so there is no condition to wait for.
   await sleep(NAMES.settleMs + 2 * NAMES.strayForMs);
   await clients.goOn();
-  const reasons = (await eventsSoFar(k8s, space.namespace, "Deployment", "cache")).map(({ reason }) => reason);
+  const reasons = (await eventsSoFar(k8s, space.namespace, "group", "cache")).map(({ reason }) => reason);
   expect(reasons).toContain(REASON.MasterRouted);
   expect(reasons).not.toContain(REASON.WritesAtReplica);
 });

@@ -229,5 +229,5 @@ test.concurrent("Flux adopts a Redis by one change, and then finds no drift", LI
     await plain.untilGroup(3);
     expect(await flux(commit)).toEqual(["unchanged", "unchanged", "unchanged"]);
   });
-  await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.ScaledUp);
+  await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ScaledUp);
 });

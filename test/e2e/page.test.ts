@@ -28,7 +28,7 @@ test("the page shows the death of the master, the move of the arrow, and the ret
     const { page, errors, hosts } = await openPage(browser, address);
     const before = await group.master();
     await page.waitForSelector(`.arrow[data-arrow="${before.name}"][data-good="yes"]`, { timeout: SEEN_MS });
-    await page.waitForSelector('.verdict[data-state="Healthy"]', { timeout: SEEN_MS });
+    await page.waitForSelector('.verdict[data-state="ok"]', { timeout: SEEN_MS });
     expect(await page.locator(".link.live").count()).toBe(EXPECTED.replicas);
     expect(await page.locator("[data-leads]").getAttribute("data-leads"), "the leader is asked first").toBe("true");
     await arrowAtRest(page);
@@ -48,7 +48,7 @@ test("the page shows the death of the master, the move of the arrow, and the ret
 
     // The old master returns as a replica and the group is healthy. The page shows that without a reload.
     await page.waitForSelector(`[data-pod="${before.name}"][data-role="replica"]`, { timeout: 60_000 });
-    await page.waitForSelector('.verdict[data-state="Healthy"]', { timeout: SEEN_MS });
+    await page.waitForSelector('.verdict[data-state="ok"]', { timeout: SEEN_MS });
     expect(await page.locator(".verdict .answers dd").first().textContent()).toContain(after.name);
     expect(await accessibilityProblems(page)).toEqual([]);
     expect(errors).toEqual([]);

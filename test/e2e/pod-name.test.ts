@@ -100,7 +100,7 @@ test.concurrent("a replica's writers are disconnected, and its readers are not",
     );
     expect(list.match(/(?<= name=test-)\w+/g)?.sort()).toEqual(["failingScript", "reader", "readingScript"]);
   });
-  await waitForEvent(k8s, namespace, "Deployment", "cache", REASON.ConnectionsCut, {
+  await waitForEvent(k8s, namespace, "group", "cache", REASON.ConnectionsCut, {
     withinMs: STEP_MS,
     containing: `the replica ${replica}`,
   });

@@ -90,7 +90,7 @@ test("if a sentinel has made a stranger a replica, an Event says so, and its com
   await allowResets(group, stubborn, false);
   const { address, node } = await passOnAddress(k8s, group, leaving);
   const stranger = await plainRedis(k8s, space, "stranger", { node });
-  const { message } = await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.ForeignServerConverted, {
+  const { message } = await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ForeignServerConverted, {
     withinMs: STEP_MS,
     containing: "has made pod stranger a replica",
   });

@@ -61,7 +61,7 @@ describe("every supported server", () => {
   test("an image without a server is reported", async ({ k8s, space }) => {
     const quickstart = readFileSync(join(EXAMPLES, "quickstart.yaml"), "utf8");
     await space.apply({ yaml: quickstart.replaceAll("docker.io/library/redis:7", PAUSE_IMAGE) });
-    const event = await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.StartRefused, { withinMs: 60_000 });
+    const event = await waitForEvent(k8s, space.namespace, "group", "cache", REASON.StartRefused, { withinMs: 60_000 });
     expect(event.message).toContain("the image has neither valkey-server nor redis-server");
   });
 
@@ -77,7 +77,7 @@ describe("every supported server", () => {
     const kubectl = async (...args: string[]): Promise<string> => (await k8s.kubectl(["-n", space.namespace, ...args])).stderr;
     const warning = await kubectl("set", "image", "deployment/cache", "redis=docker.io/valkey/valkey:8");
     expect(warning).toContain("valkey 8 cannot read the data of redis 8");
-    const event = await waitForEvent(k8s, space.namespace, "Deployment", "cache", REASON.CopyFailed, { withinMs: 60_000 });
+    const event = await waitForEvent(k8s, space.namespace, "group", "cache", REASON.CopyFailed, { withinMs: 60_000 });
     expect(event.message).toContain("cannot read the data of redis 8.");
     await kubectl("rollout", "undo", "deployment/cache");
     await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED, { lists: false }));

@@ -2,10 +2,16 @@
 import fastify, { type FastifyInstance } from "fastify";
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { fromHandlers } from "../../cli/status/from-handlers.ts";
+import { renderList } from "../../cli/status/render.ts";
+import { PLAIN } from "../../cli/terminal.ts";
+import { groupStatus } from "../../handlers/status/group-status.ts";
+import { REASON } from "../../model/reasons.ts";
 import { servePage } from "../../page/server/routes.ts";
 import { accessibilityProblems } from "./axe.ts";
 import { openBrowser } from "./browser.ts";
 import { type Feed, sampleFeed } from "./feed.ts";
+import { recordOf, viewOf } from "./group-view.ts";
 import { arrowAtRest, LAPTOP, openPage, PHONE } from "./open.ts";
 
 const A = "cache-6f9d7b5c4-x8k2a";
@@ -217,7 +223,11 @@ test("the page says that the connection is lost, and continues when the server i
   await app.close();
   await page.waitForSelector("text=No answer from redis-ha since", { timeout: 15_000 });
   expect(await page.locator(".pill").textContent()).toBe("Lost");
+  expect(await page.locator(".verdict").getAttribute("data-state")).toBe("unknown");
   expect(await page.locator(".picture").getAttribute("class")).toContain("old");
+  expect(await page.title()).toBe("unknown · cache · redis-ha");
+  await page.getByText("All groups").click();
+  await expect.poll(() => page.locator("#summary").textContent()).toMatch(/^(\d+) groups: \1 unknown\.$/);
   await serve(Number(port));
   await page.waitForSelector(".pill.ok", { timeout: 15_000 });
   expect(await page.locator("#banner .banner").count()).toBe(0);
@@ -240,6 +250,60 @@ test("the search finds groups by namespace and name, and keeps its text after a 
 test("old facts are shown as old", async () => {
   const { page, close } = await openPage(browser, `${address}#/team-b/hanging`);
   expect(await page.locator(".banner").textContent()).toContain("has not read the group since");
-  expect(await page.locator(".verdict").getAttribute("data-state")).toBe("Stale");
+  expect(await page.locator(".verdict").getAttribute("data-state")).toBe("unknown");
+  await close();
+});
+
+async function serveOnly(groups): Promise<void> {
+  await app.close();
+  feed = { ...feed, groups };
+  await serve();
+}
+
+test("the overview has the verdicts and the order of redis-ha status", async () => {
+  const sample = feed;
+  const current = () => {
+    sample.step(Date.now());
+    return sample.groups().filter(({ group }) => !["hanging", "cache"].includes(group.cluster));
+  };
+  await serveOnly(current);
+  const { page, close } = await openPage(browser, address);
+  await page.waitForSelector(".groups");
+  const [words, names] = await Promise.all(
+    [".group-state", ".group-name strong"].map((one) => page.locator(one).allTextContents()),
+  );
+  const printed = current().map((view) => fromHandlers(groupStatus(view), Date.now()));
+  const rows = renderList(printed, PLAIN, Date.now()).slice(1, 1 + printed.length);
+  expect(names.map((name, at) => [name, words[at]])).toEqual(rows.map((row) => row.split(/ +/).slice(1, 3)));
+  expect(new Set(words).size).toBeGreaterThan(2);
+  await close();
+});
+
+test("a group that started empty says so, also after a switchover", async () => {
+  const situation = {
+    redis: { a: "master 100", b: "replica a 100" },
+    sentinels: { a: "a 7", b: "a 7" },
+    service: { selects: "a", record: "a epoch 7" },
+  };
+  const history = [{ ...recordOf("b", start - 120_000, REASON.Recovered, 6), isEmpty: true }];
+  const since = { at: start - 60_000, reason: REASON.HandedOver };
+  await serveOnly(() => [
+    viewOf({ namespace: "shop", cluster: "cache", nodes: { a: 1, b: 2 }, situation, since, history }, Date.now()),
+  ]);
+  const { page, close } = await openPage(browser, `${address}#/shop/cache`);
+  expect(await page.locator(".loss-lost").textContent()).toBe("All");
+  expect(await page.locator(".todo .note.warning").allTextContents()).toContainEqual(
+    expect.stringContaining("All keys that it had are lost"),
+  );
+  expect(await page.getByRole("cell", { name: "Started empty" }).count()).toBe(1);
+  await close();
+});
+
+test("busy groups do not push the events of another group out", async () => {
+  feed.news.heard({ reason: REASON.WritesLost, message: "lost 9 bytes", namespace: "shop", cluster: "sessions" });
+  for (let count = 0; count < 20_000; count++)
+    feed.news.heard({ reason: REASON.ReplicaAttached, message: "busy", namespace: "busy", cluster: `group-${count % 200}` });
+  const { page, close } = await openPage(browser, `${address}#/shop/sessions`);
+  expect(await page.locator('.news [data-reason="WritesLost"]').textContent()).toContain("lost 9 bytes");
   await close();
 });

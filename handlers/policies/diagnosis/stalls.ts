@@ -1,9 +1,10 @@
-/** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute. Plans no actions. */
+/** Reports an adoption, a roll-out, a start or a copy that has made no progress for a minute, or lacks its image. Plans no actions. */
 
 import { adviceForRefusal } from "../../../model/advice/by-words.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { lastAnswer, ownRedis } from "../../../model/members.ts";
+import { INJECTED } from "../../../model/names.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON, type Reason } from "../../../model/reasons.ts";
 import { dataState } from "../../../model/servers/data-state.ts";
@@ -18,7 +19,7 @@ import { CAUSES } from "../../../model/timing.ts";
 import type { Context, Policy } from "../policy.ts";
 import { withValue } from "./limits.ts";
 import { type CopySource, copiesBegun, copySourceOf, obstacleOf, podProgressOf, stallsAt } from "./progress.ts";
-import { helpFor, withRolloutHelp, wordsOf } from "./what-helps.ts";
+import { helpFor, lacksImage, withRolloutHelp, wordsOf } from "./what-helps.ts";
 
 /** With these reasons redis-ha says that it waits. Their Events are no Warnings, because the wait is usually short. */
 const WAITS: ReadonlySet<Reason> = new Set([
@@ -45,7 +46,7 @@ export const stalls: Policy = (context) => {
   const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
   const standing = facts.members.filter(({ pod }) => {
     const own = progress.get(pod.uid);
-    return own !== undefined && facts.at >= stallsAt(own) + (pod.terminating ? pod.graceMs : 0);
+    return own !== undefined && (lacksImage(pod) || facts.at >= stallsAt(own) + (pod.terminating ? pod.graceMs : 0));
   });
   const waitStallsAt = Math.max(...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt));
   const refused = ofFailedCreate(facts);
@@ -119,8 +120,9 @@ function ofPods(
   const { kind, words, help } = causeOf(context, member, progress.get(pod.uid));
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
   const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
+  const fault = lacksImage(pod) ? "cannot start" : "has made no progress for a minute";
   return {
-    message: withHelp(`${during}pod ${pod.name}${more} has made no progress for a minute: ${words}`, help),
+    message: withHelp(`${during}pod ${pod.name}${more} ${fault}: ${words}`, help),
     subject: `${pod.uid} ${kind}`,
     seenAt: facts.at,
   };
@@ -159,7 +161,8 @@ function causeOf(context: Context, member: MemberFact, progress: PodProgress | u
     const help = helpFor(all, pod, namespace);
     return {
       kind: reason.replace("ErrImagePull", "ImagePullBackOff"),
-      words: wordsOf(all),
+      // The sentinel starts first, but has the image of the server.
+      words: wordsOf(lacksImage(pod) && container === INJECTED.sentinelContainer ? { reason, message: all.message } : all),
       help: withRolloutHelp(help, context, pod),
     };
   }

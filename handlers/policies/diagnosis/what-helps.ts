@@ -34,6 +34,10 @@ export const knownHelp = (words: string): string | undefined => adviceForWords(w
 
 const IMAGE_FAULT = /ImagePull|ErrImage|InvalidImageName|BackOff|runAsNonRoot/;
 
+/** The kubelet's word is final at once, so no wait is needed to report it. */
+export const lacksImage = ({ obstacle }: PodFact): boolean =>
+  /^(ErrImage|ImagePullBackOff|InvalidImageName)/.test(obstacle?.reason ?? "");
+
 export function helpFor({ reason, message, container }: Obstacle, pod: PodFact, namespace: string): string {
   const words = `${reason}: ${message}`;
   if (words.includes("OOMKilled")) return moreMemoryFor(container, pod);
@@ -79,10 +83,13 @@ export function withStartHelp(text: string, context: Context, pod: PodFact): str
 }
 
 /** Adds to a text about a pod that does not start what else its rollout needs to go on. */
-export function withRolloutHelp(text: string, context: Context, pod: PodFact): string {
+export function withRolloutHelp(help: string, context: Context, pod: PodFact): string {
   const { facts } = context;
   const { namespace } = facts.group;
-  const hasOtherMaster = otherMaster(context, pod) !== undefined;
+  const master = otherMaster(context, pod);
+  const hasOtherMaster = master !== undefined;
+  const isNewImage = lacksImage(pod) && hasOtherMaster && master.image !== pod.image;
+  const text = isNewImage ? `${help.replace(/\.$/, "")}. ${ADVICE.undoRollout(workloadIn(namespace, pod.workload)).text}` : help;
   const plus = (more: string): string => `${text.replace(/\.$/, "")}. ${more}`;
   const newVolume = VOLUME_ELSEWHERE.test(pod.obstacle?.message ?? "") ? newVolumeHelp(context, pod) : undefined;
   if (newVolume !== undefined) return plus(`If that node is gone for good, the pod needs another volume. ${newVolume}`);

@@ -46,6 +46,7 @@ import { lastVolume, perhapsEmptied, type RankedOutage, rankOutage, type TotalOu
 import {
   hasLastMastersFiles,
   hasUnloadedFiles,
+  isEmptied,
   isLateWithData,
   isRepaired,
   mayHoldKeys,
@@ -331,6 +332,7 @@ function promoteBest(ranked: RankedOutage): Step {
         epoch: highestEpoch(facts) + 1,
         others: redisUp(facts).flatMap(({ member }) => (member === best.member ? [] : [member])),
         sentinels: sentinelsUp(facts).map(({ member }) => member),
+        ...(best.redis.keys === 0 && !isEmptied(best) && howStartedOver(facts) === undefined && { isEmpty: true }),
         reason: REASON.Recovered,
         message,
       },

@@ -37,7 +37,8 @@ export function unstartedMessage(facts: GroupFacts, { claim, workload, neededRep
   );
 }
 
-function whoScaled({ kind, name, replicas, scaledBy = "kubectl scale" }: WorkloadScale): string {
+function whoScaled({ kind, name, replicas, scaledBy }: WorkloadScale): string {
+  if (scaledBy === undefined) return `${kind} ${name} has replicas: ${replicas}`;
   const who = scaledBy === "kube-controller-manager" ? `a HorizontalPodAutoscaler (${scaledBy})` : scaledBy;
   return `${who} has scaled ${kind} ${name} to ${replicas}`;
 }

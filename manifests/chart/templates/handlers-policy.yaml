@@ -18,7 +18,7 @@ spec:
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
-        resources: [services, secrets, pods/status, pods/eviction, persistentvolumeclaims]
+        resources: [services, services/status, secrets, pods/status, pods/eviction, persistentvolumeclaims]
         operations: [CREATE, UPDATE]
       - apiGroups: [networking.k8s.io, policy, rbac.authorization.k8s.io]
         apiVersions: [v1]
@@ -66,7 +66,7 @@ spec:
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]
-        resources: [services, secrets, pods/status, pods/eviction, persistentvolumeclaims]
+        resources: [services, services/status, secrets, pods/status, pods/eviction, persistentvolumeclaims]
         operations: [CREATE, UPDATE]
       - apiGroups: [networking.k8s.io, policy, rbac.authorization.k8s.io]
         apiVersions: [v1]
@@ -221,6 +221,14 @@ spec:
         dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/in-sync', 'redis-ha.io/given-up', 'redis-ha.io/may-end']))
       reason: Forbidden
       message: In the status of a pod, the handlers of redis-ha can change only the condition redis-ha.io/in-sync or redis-ha.io/given-up or redis-ha.io/may-end.
+    # kube-proxy sends the traffic for each address in status.loadBalancer to the Service's pods.
+    - expression: >-
+        request.resource.resource != 'services' || request.?subResource.orValue('') != 'status' ||
+        dyn(object).status.?loadBalancer == dyn(oldObject).status.?loadBalancer &&
+        dyn(object).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/Ready', 'redis-ha.io/Details'])) ==
+        dyn(oldObject).status.?conditions.orValue([]).filter(one, !(one.type in ['redis-ha.io/Ready', 'redis-ha.io/Details']))
+      reason: Forbidden
+      message: In the status of a Service, the handlers of redis-ha can change only their own conditions.
     - expression: >-
         request.resource.resource != 'secrets' ||
         object.metadata.name.matches(oldObject == null ? '-redis-ha(-key|-system|-copy)?$' : '-redis-ha-copy$')

@@ -146,6 +146,13 @@ patches:
       kind: ValidatingAdmissionPolicy
       metadata:
         name: redis-ha-budget-names
+  - target: { name: redis-ha-team|redis-ha-read-lease }
+    patch: |-
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: Role
+      metadata:
+        name: redis-ha-read-lease
   - target: { kind: PriorityClass }
     patch: |-
       $patch: delete

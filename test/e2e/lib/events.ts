@@ -44,12 +44,14 @@ export async function waitForEvent(
 /**
  * The Events of an object so far, newest last, for counting and polling. To check that an Event exists, use
  * `waitForEvent`.
+ * @param kind "group" stands for the master Service of the workload with this name, and for the workload until there is one
  */
 export async function eventsSoFar(k8s: K8s, namespace: string, kind: string, name: string): Promise<EventSeen[]> {
   const { items } = await k8s.kube.list<CoreEvent>(PATH.events(namespace), {
-    query: { fieldSelector: `involvedObject.kind=${kind},involvedObject.name=${name}` },
+    query: { fieldSelector: kind === "group" ? "source=redis-ha" : `involvedObject.kind=${kind},involvedObject.name=${name}` },
   });
   return items
+    .filter(({ involvedObject }) => [name, `${name}-master`].includes(involvedObject.name ?? ""))
     .toSorted((one, other) => timeOf(one) - timeOf(other))
     .map((event) => ({
       reason: event.reason ?? "",

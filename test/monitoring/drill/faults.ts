@@ -93,7 +93,7 @@ export const FAULTS: readonly Fault[] = [
     sections: ["Memory is full"],
     alsoTrue: ["RedisHaNearLimit"],
     status: /degraded {2}writes fail: the master \S+ has reached its maxmemory of 20 MiB/,
-    page: "Writes fail",
+    page: "degraded",
     cause: async (scene) => {
       const [master = ""] = await podsWith(scene, "master");
       // The data alone must exceed the limit. Otherwise the handlers shrink the backlog, and writes succeed again.

@@ -98,7 +98,7 @@ test("public names are refused, except from the proxy of the API server", () => 
 
 test("facts that cause an error hide no group", async () => {
   const { admin } = await serveAdmin([{}, undefined].map((facts) => ({ group: { namespace: "a", cluster: "b" }, facts })));
-  expect((await admin.inject("/groups")).json().groups).toHaveLength(2);
+  expect((await (await fetch(`${admin.listeningOrigin}/groups`)).json()).groups).toHaveLength(2);
   await admin.close();
 });
 

@@ -94,11 +94,11 @@ test.each([true, false])("a standby is no outage, and its own archive is not beh
     text: expect.stringContaining("following s3://backups/shop, read-only"),
     doctor: ["hint"],
     metrics: { following: 1 },
-    page: "Following",
+    page: "ok",
   });
 });
 
 test("a restore shows its progress", async () => {
   const text = expect.stringContaining("a loads s3://backups/shop, 5 B of 9 B");
-  expect(await shown(replaying("playing"))).toMatchObject({ text, metrics: { restoring: 1 }, page: "Restoring" });
+  expect(await shown(replaying("playing"))).toMatchObject({ text, metrics: { restoring: 1 }, page: "waiting" });
 });

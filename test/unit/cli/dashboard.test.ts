@@ -9,6 +9,7 @@ import { connectKube, type Kube } from "../../../kube/client.ts";
 import { PAGE_FILES } from "../../../page/server/page-paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
 import { sampleFeed } from "../../page/feed.ts";
+import { standInForPortForward } from "../kube/port-forward-stand-in.ts";
 
 const PODS = "/api/v1/namespaces/sys/pods";
 const LEASE = "/apis/coordination.k8s.io/v1/namespaces/sys/leases/redis-ha-handlers";
@@ -51,7 +52,6 @@ beforeEach(async () => {
     if (path === LEASE) return json(200, { spec: { holderIdentity: `${leader}_0123abcd` } });
     const [, pod = "", rest = ""] = /^\/api\/v1\/namespaces\/sys\/pods\/([a-z]+):8080\/proxy(\/.*)$/.exec(path) ?? [];
     asked.push(`${pod} ${rest}`);
-    if (forbidden) return json(403, { reason: "Forbidden", message: "no" });
     const app = replicas.get(pod);
     if (app === undefined) return json(503, { reason: "ServiceUnavailable" });
     const onward = request(
@@ -64,6 +64,7 @@ beforeEach(async () => {
     );
     onward.end();
   });
+  standInForPortForward(api, () => forbidden);
   await new Promise<void>((resolve) => api.listen(0, "127.0.0.1", resolve));
   const server = `http://127.0.0.1:${portOf(api.address())}`;
   kube = connectKube({ access: { server, load: async () => ({ tls: {}, headers: { authorization: "Bearer t" } }) } });
@@ -147,7 +148,7 @@ test("without the right to the pod proxy, the error names that right", async () 
   forbidden = true;
   const refused = await ask("/");
   expect(refused.status).toBe(502);
-  expect(refused.body).toContain('the right to "get pods/proxy" in namespace sys');
+  expect(refused.body).toContain("pods/portforward in the namespace of redis-ha");
 });
 
 test("no other path of the pods or of the API server can be reached through the dashboard", async () => {

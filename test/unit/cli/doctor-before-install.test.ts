@@ -52,9 +52,11 @@ test("a program that is not from a release has no usable images", () => {
   expect(checkCluster(good, planOf(manifests())).findings).toMatchObject([{ level: "hint", check: "images" }]);
 });
 
-test("the plan has both images, each object, and each rule of each role", () => {
+test("the plan has both images, each object, and each rule of each role that is bound", () => {
   expect(plan.images).toEqual(["example.org/server:1", "example.org/boot:1"]);
-  for (const rule of objects.flatMap((object) => (object as { rules?: object[] }).rules ?? []))
+  for (const rule of objects
+    .filter(({ metadata }) => metadata?.name !== "redis-ha-team")
+    .flatMap((object) => (object as { rules?: object[] }).rules ?? []))
     expect(plan.grants).toContainEqual(expect.objectContaining(rule));
   const text = renderPlan(plan, PLAIN).join("\n");
   for (const { kind, metadata } of objects) expect(text).toMatch(new RegExp(` ${kind} .*${metadata?.name}`));

@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { diagnose, exitCode, renderDiagnosis, renderFindings } from "../../../cli/doctor/examine.ts";
+import { diagnose, exitCode, findingLines, renderDiagnosis } from "../../../cli/doctor/examine.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
 import { ITEMS } from "../../../cli/doctor/items.ts";
 import { aboutGroup } from "../../../cli/doctor/one-group.ts";
@@ -199,10 +199,8 @@ test("missing Secrets are named, and neither tls nor archive passes", () => {
 });
 
 test("with one group as the argument, the last line counts the hints that are not shown", () => {
-  const diagnosis = diagnose({ ...factsOf(EXAMPLE), hasAlerts: false }, true);
-  expect(renderFindings(diagnosis.findings, [], 1, PLAIN, diagnosis).at(-1)).toContain(
-    "Not shown: 3 hints about the installation",
-  );
+  const facts = { ...factsOf(EXAMPLE), hasAlerts: false };
+  expect(renderDiagnosis(diagnose(facts, true), facts, PLAIN, true).at(-1)).toContain("3 hints about the installation");
 });
 
 test("an unarmed guard gets no advice to remove an annotation that is not set", () => {
@@ -241,7 +239,7 @@ test("the usual choices of a healthy group are one line and no warning, and --ve
   const diagnosis = diagnose(facts, true);
   expect(exitCode(diagnosis.findings, true)).toBe(0);
   const short = renderDiagnosis(diagnosis, facts, PLAIN, false).join("\n");
-  expect(short).toMatch(/^passed: \d+ checks.*persistence, archive, tls, security/m);
+  expect(short).toMatch(/--verbose has hints on: persistence, archive, tls, security/m);
   expect(short).not.toContain("fix:");
   const verbose = renderDiagnosis(diagnosis, facts, PLAIN, true).join("\n");
   for (const { message } of [...diagnosis.findings, ...diagnosis.passed]) expect(verbose).toContain(message);
@@ -262,7 +260,7 @@ test.each([
 
 test("what several groups share is said once, with each fix", () => {
   const of = (name: string, mend: string) => ({ level: "hint", check: "cpu", message: `shop/${name} is slow`, mend }) as const;
-  expect(renderFindings([of("a", "x"), of("b", "x"), of("c", "y")], [], 3, PLAIN).slice(0, -1)).toEqual([
+  expect(findingLines([of("a", "x"), of("b", "x"), of("c", "y")], [], PLAIN)).toEqual([
     "hint cpu: each of shop/a, shop/b, shop/c is slow",
     "  fix: x",
     "  fix: y",

@@ -1,7 +1,7 @@
 /** `redis-ha doctor` reports a network setup with which redis-ha was not tested, such as IPVS or Cilium. */
 
 import { expect, test } from "vitest";
-import { examine, renderFindings } from "../../../cli/doctor/examine.ts";
+import { examine, renderDiagnosis } from "../../../cli/doctor/examine.ts";
 import { gather } from "../../../cli/doctor/gather.ts";
 import { readProxy } from "../../../cli/doctor/proxy.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
@@ -91,7 +91,12 @@ test("the annotation of Istio ambient outlasts the trimming of a pod", () => {
 });
 
 test("doctor says that it has found no ConfigMap of a proxy, and not that an answer is missing", () => {
-  const lines = renderFindings([], [], 1, PLAIN, { notChecked: ["clock", "proxy"] });
+  const lines = renderDiagnosis(
+    { findings: [], passed: [], notChecked: ["clock", "proxy"], hiddenHints: 0 },
+    { unread: [], groups: [] },
+    PLAIN,
+    false,
+  );
   expect(lines).toContain("not checked: proxy, because kube-system has no readable ConfigMap of kube-proxy or Cilium");
   expect(lines).toContain("not checked: clock, because a server or the cluster gave no answer");
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { examine, exitCode, renderFindings } from "../../../cli/doctor/examine.ts";
+import { diagnose, examine, exitCode, isComplete, renderDiagnosis } from "../../../cli/doctor/examine.ts";
 import { type Facts, type Finding, MISSING } from "../../../cli/doctor/findings.ts";
 import { EXIT } from "../../../cli/exit.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
@@ -19,11 +19,32 @@ import {
   webhook,
 } from "./doctor-facts.ts";
 
+const CLEAN = { findings: [], passed: [{ item: "group", message: "" }], notChecked: [], hiddenHints: 0 };
+
+test("a group of which nothing could be checked is not ok", () => {
+  const [group] = healthy().groups;
+  const facts = { ...healthy(), pods: [], groups: [{ ...group, pods: [], intended: { condition: "left", progress: "" } }] };
+  const diagnosis = diagnose(facts, true);
+  expect(renderDiagnosis(diagnosis, facts, PLAIN, false)).toEqual([
+    expect.stringMatching(/^not checked: .*no pods that redis-ha manages/),
+    "No problem was found, but some parts could not be checked",
+  ]);
+  expect(isComplete(diagnosis, facts)).toBe(false);
+});
+
+test("what a team may not read takes one line", () => {
+  const facts = { ...healthy(), forbidden: ["the nodes' leases", "the DNS Service"] };
+  expect(renderDiagnosis({ ...CLEAN, notChecked: ["dns", "clock"] }, facts, PLAIN, false)).toEqual([
+    "not checked: the installation, dns, clock, because that needs rights that you do not have",
+    "ok: 1 group was checked, and no problem was found",
+  ]);
+});
+
 test("a healthy installation with a healthy group has no findings, and doctor says so", () => {
   const findings = examine(healthy());
   expect(findings).toEqual([]);
   expect(exitCode(findings, true)).toBe(EXIT.ok);
-  expect(renderFindings(findings, [], 1, PLAIN)).toEqual([
+  expect(renderDiagnosis({ ...CLEAN, findings }, healthy(), PLAIN, false)).toEqual([
     "ok: 1 group and the installation were checked, and no problem was found",
   ]);
 });
@@ -385,7 +406,7 @@ describe("each finding with the command that fixes it", () => {
     const nothing = { rights: undefined, policies: undefined, budgets: undefined, deployments: unread, webhook: undefined };
     const facts = { ...healthy(), ...nothing, unread: ["rights: forbidden"] };
     expect(examine(facts)).toEqual([]);
-    expect(renderFindings([], facts.unread, 1, PLAIN)).toEqual([
+    expect(renderDiagnosis(CLEAN, facts, PLAIN, false)).toEqual([
       "not checked: rights: forbidden",
       "No problem was found, but some parts could not be checked",
     ]);

@@ -34,7 +34,8 @@ async function sources(answered: unknown): Promise<string[]> {
   const pods = ["good", "x"].map((name) => ({ metadata: { namespace: "shop", name, labels: { [LABEL.cluster]: name } } }));
   const kube = {
     list: async (path: string) => ({ items: path === PATH.pods("sys") ? [{ status: { phase: "Running" } }] : pods }),
-    get: async () => JSON.parse(JSON.stringify({ version: STATUS_VERSION, groups: answered })),
+    forward: async () =>
+      Object.assign([Buffer.from(JSON.stringify({ version: STATUS_VERSION, groups: answered }))], { statusCode: 200 }),
   } as unknown as Kube;
   const groups = await readStatus({ kube, system: "sys", namespace: undefined });
   const isMixed = new Set(groups.map(({ source }) => source)).size > 1;

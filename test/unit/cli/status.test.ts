@@ -61,10 +61,10 @@ describe("from the handlers' view", () => {
         master   a since 2025-12-31T23:59:00.000Z (2 min, MasterRouted)
         Service  cache-master → a
 
-        POD  ROLE     NODE    LINK  OFFSET  LAG    KEYS  SENTINEL  IN SYNC  MEMORY
-        a    master   node-1  -     1000    -      100   ok        -        -
-        b    replica  node-1  up    1000    0 B    100   ok        -        -
-        c    replica  node-1  up    900     100 B  100   ok        -        -"
+        POD  ROLE     NODE    LINK  LAG    KEYS
+        a    master   node-1  -     -      100
+        b    replica  node-1  up    0 B    100
+        c    replica  node-1  up    100 B  100"
     `);
   });
 
@@ -81,10 +81,10 @@ describe("from the handlers' view", () => {
         Service  cache-master → a
         version  redis 7.4.0
 
-        POD  ROLE     NODE    LINK  OFFSET  LAG    KEYS  SENTINEL  IN SYNC  MEMORY
-        a    master   node-1  -     1000    -      100   ok        -        -
-        b    replica  node-1  up    1000    0 B    100   ok        -        -
-        c    replica  node-1  up    900     100 B  100   ok        -        -
+        POD  ROLE     NODE    LINK  OFFSET  LAG    KEYS  SENTINEL
+        a    master   node-1  -     1000    -      100   ok
+        b    replica  node-1  up    1000    0 B    100   ok
+        c    replica  node-1  up    900     100 B  100   ok
 
         sentinels  3 of 3 answer, 2 are needed to elect a master
 

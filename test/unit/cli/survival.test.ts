@@ -35,7 +35,7 @@ test("doctor warns", () => {
 
 test("the page warns, and marks the node in its picture", () => {
   expect(verdictOf(status, [])).toMatchObject({
-    state: { word: "At risk" },
+    state: { word: "ok", tone: "warn" },
     notes: [{ message: expect.stringContaining(HELP) }],
   });
   expect(pictureOf(status).cards[1]?.places).toEqual([

@@ -85,7 +85,6 @@ describe("a stall", () => {
     [unscheduled("0/3 nodes are available: 3 Insufficient memory."), /Insufficient memory.*add a node/],
     [unscheduled("pod has unbound immediate PersistentVolumeClaims"), /unbound.*storage class/],
     [unscheduled("3 node(s) didn't match pod anti-affinity rules"), /anti-affinity.*relax/],
-    [waiting("ImagePullBackOff", 'Back-off pulling image "redis:77"'), /redis:77.*imagePullSecrets/],
     [waiting("CreateContainerConfigError", 'secret "pw" not found'), /"pw" not found.*create the Secret/],
     [container({ state: { running: {} } }), /runs, but is not ready.*probe/],
     [container({ name: "exporter", state: { terminated: { exitCode: 2 } } }), /exporter: CrashLoopBackOff.*code 2.*-c exporter/],
@@ -94,6 +93,14 @@ describe("a stall", () => {
     const at = (time: string): Round => ({ ...UNSTARTED, status, at: time });
     expect(warningsOf(at("0s"), at("59s"), at("60s"), { at: "61s" })).toEqual([[], [], one(words), []]);
   });
+
+  test.each(["ImagePullBackOff", "ErrImagePull", "ErrImageNeverPull", "InvalidImageName"])(
+    "is reported at once for %s",
+    (reason) => {
+      const status = waiting(reason, 'image "redis:77"');
+      expect(warningsOf({ ...UNSTARTED, status, at: "0s" }, { at: "1s" })).toEqual([one(/cannot start: .*redis:77/), []]);
+    },
+  );
 
   test("keeps its text while the kubelet's words alternate", () => {
     const rounds = ["0s", "60s", "70s", "200s"].map((at, round) => ({
@@ -278,14 +285,14 @@ test("status, doctor and the page show the Warning and the memory", () => {
   const status = groupStatus({ group: { namespace: "shop", cluster: "cache" }, facts, plan, timelines: [] });
   const printed = printedGroup(status, { pods: [], services: [] }, START);
   const cause = "pod c: container redis was killed for lack of memory (OOMKilled, exit code 137, SIGKILL)";
-  const text = renderGroup(printed, PLAIN, START).join("\n");
+  const text = renderGroup(printed, PLAIN, START, { verbose: true }).join("\n");
   for (const words of [cause, "12 MiB of 64 MiB", "last end: OOMKilled"]) expect(text).toContain(words);
   expect(renderList([printed], PLAIN, START).join("\n")).toContain(cause);
   expect(causes({ groups: [printed] } as unknown as Facts)).toEqual([
     { level: "warning", check: "group", message: `shop/cache: ServerKilled: ${cause}`, mend: expect.stringMatching(/^raise/) },
   ]);
-  const { headline, notes } = verdictOf(status, []);
-  expect([headline, notes[0]?.message]).toEqual([expect.stringContaining("warning"), expect.stringContaining(cause)]);
+  const { state, notes } = verdictOf(status, []);
+  expect([state.tone, notes[0]?.message]).toEqual(["warn", expect.stringContaining(cause)]);
 });
 
 test("a long output of a probe keeps the name of the probe", () => {

@@ -50,19 +50,22 @@ test.each(["cache-master", "cache-replicas"])("a hand-over on %s moves to the ma
   expect([annotationsOf(name), annotationsOf("redis"), reports]).toEqual([{}, { [REQUEST.handover]: "any" }, []]);
 });
 
-test.each([REQUEST.promote, REQUEST.restore])("%s is refused once, on both Services, with the right command", async (key) => {
-  const { round, annotationsOf, reports } = await groupWith("cache-master", { [key]: "value" });
-  await round();
-  await round();
-  expect([annotationsOf("cache-master"), annotationsOf("redis")]).toEqual([{}, {}]);
-  expect(reports).toMatchObject([
-    {
-      reason: REASON.RequestRefused,
-      message: expect.stringContaining(`kubectl -n shop annotate service redis ${key}=value`),
-      involved: [{ name: "cache-master" }, { name: "redis" }],
-    },
-  ]);
-});
+test.each([REQUEST.promote, REQUEST.restore])(
+  "%s is refused once, on the Service that had it, with the right command",
+  async (key) => {
+    const { round, annotationsOf, reports } = await groupWith("cache-master", { [key]: "value" });
+    await round();
+    await round();
+    expect([annotationsOf("cache-master"), annotationsOf("redis")]).toEqual([{}, {}]);
+    expect(reports).toMatchObject([
+      {
+        reason: REASON.RequestRefused,
+        message: expect.stringContaining(`kubectl -n shop annotate service redis ${key}=value`),
+        involved: [{ name: "cache-master" }],
+      },
+    ]);
+  },
+);
 
 test("a hand-over that cannot be passed on is answered", async () => {
   const { api, round, reports } = await groupWith("cache-master", { [REQUEST.handover]: "any" });

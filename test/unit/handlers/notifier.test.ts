@@ -121,10 +121,10 @@ test("a condition over the limit is reported in the next period", () => {
   expect(said).toHaveLength(150);
 });
 
-test("of hundreds of owners only a few get an Event", () => {
+test("of hundreds of owners only one gets an Event", () => {
   const { notifier, said } = newNotifier(Array(500).fill(SERVICE));
   notifier.report(REASON.FailedOver, "x");
-  expect(said[0]?.involved).toHaveLength(16);
+  expect(said[0]?.involved).toHaveLength(1);
 });
 
 test("a long condition is shortened before it is kept", () => {

@@ -160,14 +160,12 @@ describe("a StatefulSet that was scaled to 0 and then to 1", () => {
   });
 
   test.for([
-    [undefined, "kubectl scale"],
-    ["kube-controller-manager", "a HorizontalPodAutoscaler (kube-controller-manager)"],
+    [undefined, "StatefulSet cache has replicas: 1"],
+    ["kube-controller-manager", "a HorizontalPodAutoscaler (kube-controller-manager) has scaled StatefulSet cache to 1"],
   ])("names who did it: %s", async ([manager, who]) => {
     const play = group({ "statefulsets/cache": statefulSet(1, manager) });
     await play({});
-    expect(said(await play({}), "ScaledDown")).toContain(
-      `${who} has scaled StatefulSet cache to 1, below redis-ha.io/replicas=3`,
-    );
+    expect(said(await play({}), "ScaledDown")).toContain(`${who}, below redis-ha.io/replicas=3`);
   });
 
   test("a pod that is only being replaced is no scaling", async () => {

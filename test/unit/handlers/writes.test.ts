@@ -116,7 +116,10 @@ describe("a master that refuses writes", () => {
     expect(linesOf(view)[0]).toBe(`shop/cache  degraded  writes fail: ${why}`);
     expect(linesOf(view)).toContainEqual(expect.stringMatching(/^ {2}next: delete keys/));
     expect(renderList([printed(view)], PLAIN, START)).toContain(`  ! shop/cache: writes fail: ${why}`);
-    expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "Writes fail" }, headline: `T${why.slice(1)}.` });
+    expect(verdictOf(groupStatus(view), [])).toMatchObject({
+      state: { word: "degraded", tone: "bad" },
+      headline: expect.stringMatching(/^Writes fail: .*maxmemory/),
+    });
     expect(await metricsOf(view)).toEqual(
       expect.arrayContaining([
         "redis_ha_group_takes_writes{} 0",
@@ -216,7 +219,7 @@ describe("a server that does not answer, and that Kubernetes calls Ready", () =>
     expect(groupSummary(view).warnings, "an alert still fires").toContain(round.sentinels ? REASON.QuorumLost : REASON.Stalled);
     expect(linesOf(view)[0]).toContain("gets no answer from a, which Kubernetes calls Ready");
     expect(linesOf(view).join()).not.toMatch(/writes fail|--force|next master/);
-    expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "No answer" }, master: "a" });
+    expect(verdictOf(groupStatus(view), [])).toMatchObject({ state: { word: "degraded" }, master: "a" });
     expect(await metricsOf(view)).not.toContain(MASTERLESS);
   });
 

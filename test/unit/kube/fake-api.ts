@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import fastJsonPatch from "fast-json-patch";
 import { connectKube, type Kube } from "../../../kube/client.ts";
 import type { KubeObject, PatchOperation } from "../../../kube/types.ts";
+import { standInForPortForward } from "./port-forward-stand-in.ts";
 
 export interface FakeApi {
   kube: Kube;
@@ -130,6 +131,7 @@ export async function startFakeApi(): Promise<FakeApi> {
     return send(200, url.searchParams.has("dryRun") ? wanted : api.put(path, wanted));
   }
 
+  standInForPortForward(api.server);
   await new Promise<void>((resolve) => api.server.listen(0, "127.0.0.1", resolve));
   api.kube = kubeOf(api.server);
   return api;

@@ -144,7 +144,15 @@ describe("RBAC", () => {
       [...granted]
         .filter(
           (resource) =>
-            !["pods/status", "pods/eviction", "deployments/scale", "deployments/status", "clusterroles"].includes(resource),
+            ![
+              "pods/status",
+              "services/status",
+              "pods/ephemeralcontainers",
+              "pods/eviction",
+              "deployments/scale",
+              "deployments/status",
+              "clusterroles",
+            ].includes(resource),
         )
         .toSorted(),
     ).toEqual([...used].toSorted());

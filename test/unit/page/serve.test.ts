@@ -1,9 +1,8 @@
 import { request } from "node:http";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import fastify, { type FastifyInstance } from "fastify";
-import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
 import { pageAssets } from "../../../page/server/assets.ts";
-import { createNews } from "../../../page/server/news.ts";
 import { PAGE_FILES } from "../../../page/server/page-paths.ts";
 import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
 import { createStreams, type Sink } from "../../../page/server/server-sent-events.ts";
@@ -57,11 +56,6 @@ describe("the page's files", () => {
     const html = (await pageAssets()).find(({ path }) => path === "/")?.text ?? "";
     expect(html).not.toMatch(/<style|style=|\son[a-z]+=|<script(?![^>]*\ssrc=)/i);
     expect(html).not.toMatch(/(src|href)="\//);
-  });
-
-  test("HTML is never compressed with Brotli, because the API server's proxy breaks the connection", async () => {
-    const { headers } = await served().inject({ url: "/", headers: { "accept-encoding": "gzip, deflate, br, zstd" } });
-    expect(headers["content-encoding"]).toBe("gzip");
   });
 
   test("are compressed as the browser prefers, and not sent again if unchanged", async () => {
@@ -179,7 +173,7 @@ describe("streams", () => {
     const { streams, to } = setup();
     const reader = new Reader();
     streams.add(reader, { namespace: "team-b", cluster: "new" });
-    expect(reader.names()).toEqual(["overview", "group", "news", "tick"]);
+    expect(reader.names()).toEqual(["overview", "group", "tick"]);
     reader.text = "";
     to(500);
     expect(reader.names()).not.toContain("group");
@@ -275,17 +269,4 @@ describe("streams", () => {
     expect(streams.add(new Reader(), undefined)).toBeDefined();
     streams.close();
   });
-});
-
-test("long news are limited in size, and are serialised once for all new readers", () => {
-  const news = createNews();
-  for (let at = 0; at < 300; at += 1) news.heard({ reason: "NotInjected", message: "\u0001".repeat(4000) });
-  const after = vi.spyOn(news, "after");
-  const streams = createStreams({ ...sampleFeed(START), news });
-  const sizes: number[] = [];
-  const sink: Sink = { write: (text) => void sizes.push(text.length), pending: 0, drop: () => undefined };
-  for (let at = 0; at < 3; at += 1) streams.add(sink, undefined);
-  streams.close();
-  expect(after).toHaveBeenCalledTimes(1);
-  expect(Math.max(...sizes)).toBeLessThan(150_000);
 });

@@ -124,20 +124,25 @@ describe("the detail of a group", () => {
 });
 
 describe("news", () => {
+  const group = { namespace: "shop", cluster: "cache" };
+
   test("are numbered, and a reader gets those that it does not have yet", () => {
     const news = createNews(() => NOW);
-    news.heard({ reason: REASON.MasterDead, message: "a is dead", namespace: "shop", cluster: "cache" });
-    news.heard({ reason: REASON.WritesLost, message: "lost 9 bytes", fields: { lostBytes: 9, password: "x" } });
-    expect(news.after(0).map(({ seq }) => seq)).toEqual([1, 2]);
-    expect(news.after(1)).toEqual([
-      { seq: 2, at: NOW, reason: "WritesLost", message: "lost 9 bytes", level: "warning", lostBytes: 9 },
+    news.heard({ reason: REASON.MasterDead, message: "a is dead", ...group });
+    news.heard({ reason: REASON.WritesLost, message: "lost 9 bytes", ...group, fields: { lostBytes: 9, password: "x" } });
+    expect(news.after(group, 0).map(({ seq }) => seq)).toEqual([1, 2]);
+    expect(news.after(group, 1)).toEqual([
+      { seq: 2, at: NOW, reason: "WritesLost", message: "lost 9 bytes", level: "warning", lostBytes: 9, ...group },
     ]);
   });
 
-  test("are limited in number", () => {
+  test("are limited in number, and busy groups lose their own", () => {
     const news = createNews();
-    for (let count = 0; count < 1000; count += 1) news.heard({ reason: REASON.ActFailed, message: "x" });
-    expect(news.after(0)).toHaveLength(300);
-    expect(news.newest).toBe(1000);
+    const busy = Array.from({ length: 200 }, (_, at) => ({ namespace: "busy", cluster: `group-${at}` }));
+    news.heard({ reason: REASON.WritesLost, message: "lost", ...group });
+    for (const one of busy)
+      for (let count = 0; count < 70; count++) news.heard({ reason: REASON.ActFailed, message: "x", ...one });
+    expect(news.after(group, 0)).toHaveLength(1);
+    expect(busy.flatMap((one) => news.after(one, 0))).toHaveLength(9999);
   });
 });

@@ -21,7 +21,7 @@ const since = (reason: string) => ({ since: { at: NOW - 1000, reason } });
 describe("the summary of a healthy group", () => {
   test("after a hand-over: the master, since when, why, no lost writes, nothing to do", () => {
     const found = verdict(healthy, since(REASON.HandedOver));
-    expect(found).toMatchObject({ state: { word: "Healthy" }, master: "a", since: NOW - 1000, advice: [], notes: [] });
+    expect(found).toMatchObject({ state: { word: "ok" }, master: "a", since: NOW - 1000, advice: [], notes: [] });
     expect(found.why?.reason).toBe("HandedOver");
     expect(found.loss?.kind).toBe("none");
   });
@@ -83,7 +83,7 @@ describe("what to do", () => {
 
   test("a halted group: the reason, and the command for each candidate, the pod with the most data first", () => {
     const found = verdict(halted, since(REASON.Bootstrapped));
-    expect(found.state.word).toBe("Halted");
+    expect(found.state.word).toBe("halted");
     expect(found.notes[0]).toMatchObject({ reason: "HaltedManualRecovery", level: "halted" });
     const risky = found.advice.flatMap(({ commands }) => commands).filter((command) => command.risky);
     expect(risky.map(({ text }) => text)).toEqual([
@@ -106,14 +106,14 @@ describe("what to do", () => {
 
   test("a silent master: why nothing happens yet", () => {
     const found = verdict({ ...healthy, redis: { ...healthy.redis, a: "timeout" } }, since(REASON.Bootstrapped));
-    expect(found.state.word).toBe("No master");
+    expect(found.state.word).toBe("masterless");
     expect(found.why?.text).toContain("does not answer");
     expect(found.advice[0]?.text).toContain("after 5 s");
   });
 
   test("a replica that is down in a group that works", () => {
     const found = verdict({ ...healthy, redis: { ...healthy.redis, c: "refused" } }, since(REASON.Bootstrapped));
-    expect(found.state.word).toBe("Degraded");
+    expect(found.state.word).toBe("degraded");
     expect(found.advice.flatMap(({ commands }) => commands.map(({ text }) => text))).toContain("kubectl -n shop describe pod c");
   });
 });
@@ -125,8 +125,8 @@ describe("old data is marked as such", () => {
     const view = viewOf({ namespace: "shop", cluster: "cache", situation: healthy }, NOW);
     const detail = detailOf(view, NOW + 60_000);
     const found = verdictOf(detail, []);
-    expect(found.state.word).toBe("Stale");
-    expect(found.headline).toContain("healthy");
+    expect(found.state.word).toBe("unknown");
+    expect(found.headline).toContain("was: ok");
     expect(staleBanner(detail)?.text).toContain("has not read the group since");
   });
 
