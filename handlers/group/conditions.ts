@@ -52,7 +52,7 @@ export class Conditions {
     });
     this.#outdatedSince = changed.length === 0 ? undefined : (this.#outdatedSince ?? steadyNow());
     // The patch of a failover is conditional, so a write just ahead of it would delay it. Most such states are over sooner.
-    const isSettled = status.state === "ok" && status.service.leadsTo === status.master;
+    const isSettled = status.master !== undefined && status.service.leadsTo === status.master && status.state !== "handover";
     return isSettled || steadyNow() - (this.#outdatedSince ?? 0) >= STATUS.conditionDelayMs ? changed : [];
   }
 

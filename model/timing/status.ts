@@ -11,9 +11,9 @@ export const STATUS = {
    * group (ROLL_OUT.replacedMs), and the guards have looked for their peers again.
    */
   settlingMs: 90_000,
-  /** A state other than `ok` reaches the conditions of the master Service only if it lasts this long. Most failovers are faster. */
+  /** A change of master reaches the conditions of the master Service only if it lasts this long. Most failovers are faster. */
   conditionDelayMs: 2000,
   /** The pause after a write of these conditions, and after one that has failed. */
-  conditionEveryMs: 1000,
+  conditionEveryMs: 250,
   conditionRetryMs: 5000,
 } as const;
