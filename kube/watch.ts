@@ -1,6 +1,6 @@
 /**
  * Keeps a live copy of all objects of one kind. Sends a list request, then starts a watch that restarts when it ends.
- * Retries either within 2 s after a failure. A periodic list request (every 5 minutes) makes up for missed events. The
+ * Retries either within 2 s after a failure, or 5 s if the server asks for a pause. A periodic list request (every 5 minutes) makes up for missed events. The
  * informer of client-node is not used: most errors stop it, and it lists again only after a 410.
  */
 
@@ -90,7 +90,7 @@ const PAGE = 100;
  * has finished.
  */
 export const MAX_EVENTS_IN_LIST = 10_000;
-const BACKOFF_MS = { first: 50, most: 2000 } as const;
+const BACKOFF_MS = { first: 50, most: 2000, mostAsked: 5000 } as const;
 /** After a stream that lasted longer than this, the next one starts without a pause. */
 const HEALTHY_MS = 5000;
 
@@ -114,6 +114,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
   let receivedEvents = 0;
   /** how many lists were started to replace the whole store; periodic lists do not count */
   let freshStarts = 0;
+  /** ends the stream, so that the watch starts afresh */
+  let abandoning = new AbortController();
 
   const account = options.memory?.account();
   const store = createStore<T>((type, object) => {
@@ -138,10 +140,13 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     if (!whileStreaming) freshStarts += 1;
     const merge = whileStreaming ? store.beginMerge() : undefined;
     const settle = account?.beginList();
+    const streamedTo = versionOf({ metadata: { resourceVersion: resourceVersion ?? "" } });
     const answer = await pages(whileStreaming).catch((error: unknown) => {
       merge?.(undefined);
       throw error;
     });
+    // A restore of etcd sets the versions back. The API server then keeps a watch from a future version open, and silent.
+    if (whileStreaming && versionOf(answer) < streamedTo) abandoning.abort();
     (merge ?? store.replace)(answer);
     if (settle?.(store.items) === true && mayRepeat) return await list(whileStreaming, false);
     lastEventAt = performance.now();
@@ -261,11 +266,15 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     return version;
   }
 
-  async function stream(): Promise<void> {
+  async function listAndStream(): Promise<void> {
+    if (abandoning.signal.aborted) resourceVersion = undefined;
+    abandoning = new AbortController();
+    if (resourceVersion === undefined) await outdated.during(() => list(false));
     const query = { ...selectors, watch: true, allowWatchBookmarks: true, resourceVersion, timeoutSeconds: 600 };
     const silentMs = options.silentMs ?? 65_000;
     const accept = slim ? { accept: METADATA.one } : {};
-    await kube.stream({ path: path + queryString(query), onLine, signal: stopping.signal, silentMs, ...accept });
+    const signal = AbortSignal.any([stopping.signal, abandoning.signal]);
+    await kube.stream({ path: path + queryString(query), onLine, signal, silentMs, ...accept });
   }
 
   /** Lists all objects again at intervals. The stream keeps running meanwhile, so that no event has to wait. */
@@ -286,8 +295,7 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       const startedAt = performance.now();
       let failure: unknown;
       try {
-        if (resourceVersion === undefined) await outdated.during(() => list(false));
-        await stream();
+        await listAndStream();
       } catch (error) {
         failure = error;
         if (isGone(error)) resourceVersion = undefined;
@@ -299,7 +307,8 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
       delayMs =
         performance.now() - startedAt > HEALTHY_MS ? 0 : Math.min(Math.max(delayMs * 2, BACKOFF_MS.first), BACKOFF_MS.most);
       // Add jitter, because a restart of the API server ends the watches of all redis-ha pods at the same time.
-      await sleep(delayMs * (0.5 + Math.random() / 2), undefined, { signal: stopping.signal }).catch(() => undefined);
+      const pauseMs = Math.max(delayMs * (0.5 + Math.random() / 2), askedPauseMs(failure));
+      await sleep(pauseMs, undefined, { signal: stopping.signal }).catch(() => undefined);
     }
   }
 
@@ -327,6 +336,9 @@ export function watchObjects<T extends KubeObject>(options: WatchOptions<T>): Ob
     },
   };
 }
+
+const askedPauseMs = (failure: unknown): number =>
+  failure instanceof KubeError ? Math.min(failure.retryAfterMs ?? 0, BACKOFF_MS.mostAsked) : 0;
 
 function keepIdentity(object: KubeObject): void {
   const { name, namespace, uid, resourceVersion } = object.metadata ?? {};

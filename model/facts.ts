@@ -104,6 +104,10 @@ export interface PodFact extends ServerMemory, Reach {
   readonly slot: number | undefined;
   readonly roleLabel: string | undefined;
   readonly hasReadinessGate: boolean;
+  /** the kubelet reports that the Redis container is not ready */
+  readonly unready?: true;
+  /** how long that container can stay ready after its probe has begun to fail; absent: the probe is never skipped */
+  readonly verdictMs?: number;
   /** a readiness probe runs a command of the user, which may log in */
   readonly hasOwnProbe?: boolean;
   /** whether the readiness condition IN_SYNC_GATE in the pod's status is True; undefined: the condition is not set */

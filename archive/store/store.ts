@@ -1,4 +1,5 @@
 /** A folder in an S3 store. Keys are relative to the folder. Every failure of the store is a StoreError. */
+import { hash } from "node:crypto";
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CompletedPart, S3 } from "@aws-sdk/client-s3";
@@ -16,6 +17,9 @@ type Chunks = Iterable<Buffer> | AsyncIterable<Buffer>;
 type Request<T> = (s3: S3, options: { abortSignal: AbortSignal }) => Promise<T>;
 
 const timeFor = (bytes: number): number => STORE.answerMs + bytes / STORE.slowestBytesPerMs;
+
+/** A bucket with Object Lock refuses an upload without a checksum, and this is the one that every store knows. */
+const withMd5 = (Body: Buffer): { Body: Buffer; ContentMD5: string } => ({ Body, ContentMD5: hash("md5", Body, "base64") });
 
 /** @param secretFolder has the files of a Secret; absent: the pod's workload identity */
 export const openStore = (location: StoreLocation, secretFolder?: string): Store => new Store(location, secretFolder);
@@ -99,7 +103,8 @@ export class Store {
     const upload = async (Body: Buffer, PartNumber: number): Promise<CompletedPart> => {
       // The parts share the link.
       const sharedBytes = Body.length * STORE.parallelParts;
-      const { ETag } = await ask((s3, options) => s3.uploadPart({ ...object, UploadId, PartNumber, Body }, options), sharedBytes);
+      const part = { ...object, UploadId, PartNumber, ...withMd5(Body) };
+      const { ETag } = await ask((s3, options) => s3.uploadPart(part, options), sharedBytes);
       return { ETag, PartNumber };
     };
     const parts: Promise<CompletedPart>[] = [];
@@ -110,7 +115,7 @@ export class Store {
       for await (const Body of inParts(content)) {
         bytes += Body.length;
         if (bytes < STORE.partBytes) {
-          await ask((s3, options) => s3.putObject({ ...created, Body }, options), bytes);
+          await ask((s3, options) => s3.putObject({ ...created, ...withMd5(Body) }, options), bytes);
           return bytes;
         }
         UploadId ??= (await ask((s3, options) => s3.createMultipartUpload(created, options), 0)).UploadId;

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import type { LastWrite } from "../../model/archive/archiver.ts";
 import { type StoreLocation, shortLocation } from "../../model/settings/archive-settings.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { pullSecretsOf } from "../install/pull-secrets.ts";
 import { groupName, onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { bytes, colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
@@ -12,7 +13,7 @@ import { archiveWords, askArchiver, askPlan } from "./in-pod.ts";
 import { exportLocally } from "./local-export.ts";
 import { agreeToOverwrite, interruptible, type OutputFlags, printResult, say } from "./output.ts";
 import { type RdbFile, STANDARD, saveRdb } from "./rdb-file.ts";
-import { installedImage } from "./send-file.ts";
+import { installedImage, readWebhook } from "./send-file.ts";
 import { serverArguments, serverPath, snapshotOf } from "./snapshot.ts";
 import { GROUP_OR_URL, storeNamed } from "./store-url.ts";
 import { iso, type Moment, readMoment, TIME_FORMS } from "./time.ts";
@@ -96,14 +97,16 @@ async function fromStore(
     return { ...saved, lastWrite: last && iso(last.at) };
   }
   return await onCluster(flags, async (target) => {
-    const archiver = await installedImage(target);
+    const webhook = await readWebhook(target);
+    const archiver = installedImage(webhook);
     if (archiver === undefined)
       throw new Problem(
         `a temporary pod needs the image of redis-ha, but you cannot read its Deployment in ${target.system}; use --server`,
       );
     const owner = { ...groupName("archive", target), service: undefined };
     const settings = { archive: location, ...(secret === undefined ? {} : { archiveSecret: secret }) };
-    const template = templateFor(settings, { server: image, archiver }, flags.serviceAccount);
+    const pullSecrets = pullSecretsOf(webhook).injected;
+    const template = templateFor(settings, { server: image, archiver, pullSecrets }, flags.serviceAccount);
     return await throughPod(target, owner, exportPod(owner, template, ANY_SOURCE, flags.timeout), file, moment, signal);
   });
 }

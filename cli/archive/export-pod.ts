@@ -63,14 +63,17 @@ export type Template = Pick<Member, "pod" | "redis"> & {
 /** The template for an archive without its group. Pure. */
 export function templateFor(
   settings: ArchiveSettings,
-  images: { readonly server: string; readonly archiver: string },
+  images: { readonly server: string; readonly archiver: string; readonly pullSecrets?: readonly string[] },
   serviceAccountName = "default",
 ): Template {
   const { archiveSecret: secretName } = settings;
   const secrets =
     secretName === undefined ? [] : [{ name: ARCHIVER.archiveSecretVolume, secret: { secretName, optional: true } }];
+  const volumes = [{ name: INJECTED.volume, emptyDir: {} }, ...secrets];
+  // An empty list leaves those of the ServiceAccount in force.
+  const imagePullSecrets = (images.pullSecrets ?? []).map((name) => ({ name }));
   return {
-    pod: { spec: { containers: [], serviceAccountName, volumes: [{ name: INJECTED.volume, emptyDir: {} }, ...secrets] } },
+    pod: { spec: { containers: [], serviceAccountName, imagePullSecrets, volumes } },
     redis: { name: SERVER, image: images.server },
     archiver: {
       name: ARCHIVER.container,

@@ -52,16 +52,18 @@ async function addArchiver(target: Target, { pod, redis }: Member, image: string
 }
 
 /** The archiver's image in this installation, if the user may read that. */
-export async function installedImage({ kube, system }: Target): Promise<string | undefined> {
-  const webhook = await kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook)).catch(() => undefined);
+export function installedImage(webhook: Deployment | undefined): string | undefined {
   const own = webhook?.spec?.template.spec?.containers[0];
   return variablesOf(own)[ARCHIVER_IMAGE_VARIABLE] || own?.image;
 }
 
+export const readWebhook = ({ kube, system }: Target): Promise<Deployment | undefined> =>
+  kube.get<Deployment>(PATH.deployments(system, DEPLOYMENT.webhook)).catch(() => undefined);
+
 /** Prefers the installation's image: the pod may be from a version without the archiver. A tenant sees only the pod. */
 async function imageFor(target: Target, pod: Pod): Promise<string> {
   const boot = pod.spec?.initContainers?.find(({ name }) => name === INJECTED.bootContainer);
-  const image = (await installedImage(target)) || imageBeside(boot?.image ?? "");
+  const image = installedImage(await readWebhook(target)) || imageBeside(boot?.image ?? "");
   if (image === undefined) throw new Problem("the image of redis-ha, which loads the file, is not known; name it with --image");
   return image;
 }

@@ -36,7 +36,7 @@ export const pullSecrets: Check = (facts) => {
         finding(
           "warning",
           "pull-secret",
-          `namespace ${namespace} has no Secret ${name}, so a new pod of a group cannot start on a node that lacks the boot image`,
+          `namespace ${namespace} has no Secret ${name}, so a new pod of a group may not be able to start`,
           ADVICE.createPullSecret(namespace, name, host),
         ),
       ),

@@ -36,7 +36,8 @@ export function loaderOf(nodes: readonly Node[], tool: string, hasProgram: (name
   }
 
   const [k3d] = nodes.flatMap(({ spec }) => /^k3s:\/\/k3d-(.+)-server-\d+$/.exec(spec?.providerID ?? "")?.[1] ?? []);
-  if (k3d !== undefined) return { load: ["k3d", "image", "import", `--cluster=${k3d}`] };
+  // In its default mode k3d reports success after a failed import.
+  if (k3d !== undefined) return { load: ["k3d", "image", "import", "--mode=direct", `--cluster=${k3d}`] };
 
   throw new Problem(
     "this is not a cluster of kind, minikube, k3d, Docker Desktop or OrbStack, so its nodes must pull the images: add --registry HOST/PATH. If they use the images of this machine, add --no-load",

@@ -12,7 +12,7 @@ BAD_COMMAND="(Bad file format|Unexpected end of file|Error|') reading the append
 CRASHED_IN_LOAD='^loading:1'
 NEWER_FORMAT='handle RDB format version'
 # The files may be intact: the disk has failed, or the configuration lacks a module.
-OTHER_CAUSE='Unrecoverable error reading the append|Input/output error|module data I can.t load'
+OTHER_CAUSE='Unrecoverable error reading the append|Input/output error|I/O error|module data I can.t load'
 HAS_LOADED='[Rr]eady to accept connections'
 
 # check_files aof|rdb|rdb-alone: sets `verdict` to intact, damaged, newer or unknown, and `findings` to the file with the
@@ -23,12 +23,21 @@ check_files() {
   rm -f "$folder/check-$1".*
   load_on_trial "$1"
   read_verdict
+  if [ "$verdict" = damaged ] && ! disk_can_read "$1"; then verdict=unknown; fi
   case $verdict in
   intact) log "the server can load $checked" ;;
   unknown) log "the check of $checked has ended without a result, so the files stay as they are" ;;
   *) log "error: the server cannot load $checked: $(complaint)" ;;
   esac
   [ "$verdict" = unknown ] || identify_files >"$folder/check-$1.files"
+}
+
+# disk_can_read KIND: a server reports a failed read of a snapshot like the end of a truncated file.
+disk_can_read() {
+  if [ "$1" = aof ]; then set -- "$dir/$aof" "$aof_dir/$aof".*; else set -- "$rdb"; fi
+  for file in "$@"; do
+    [ ! -f "$file" ] || with_progress "reading $file" "$(bytes_of "$file")" dd if="$file" of=/dev/null bs=1M status=none || return 1
+  done
 }
 
 # recall_verdict KIND: true if these files have been checked. Sets `verdict` and `findings`.

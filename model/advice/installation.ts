@@ -95,7 +95,7 @@ export const ON_INSTALLATION = {
       say`${command(shell`kubectl label namespace ${namespace} ${DEDICATED_LABEL}=true --overwrite`)}   (this limits all new pods there, so first allow what they need; see docs/tenants.md)`,
   ),
   useInstalledProgram: look(() => "use the redis-ha command of the installed version"),
-  spreadOwnPods: change((system: string, deployment: string) =>
+  renewOwnPods: change((system: string, deployment: string) =>
     inNamespace(system, shell`rollout restart deployment ${deployment}`),
   ),
 };

@@ -47,12 +47,12 @@ interface Applied {
 }
 
 /**
- * The fields of the spec that redis-ha can override for good. It overrides a StatefulSet's `updateStrategy` only during a
- * rollout. What it merely adds, such as annotations, is no difference for Argo CD.
+ * The fields of the spec that redis-ha can override for good. What it merely adds, such as annotations, is no difference
+ * for Argo CD.
  */
 const OVERRIDABLE: Readonly<Record<string, readonly string[]>> = {
   Deployment: ["strategy", "replicas"],
-  StatefulSet: ["replicas"],
+  StatefulSet: ["updateStrategy", "replicas"],
   Service: ["selector", "publishNotReadyAddresses"],
 };
 

@@ -26,14 +26,29 @@ export type Nodes = ReadonlyMap<string, NodeFact>;
 /** A label of the nodes that run the control plane, and often their taint too. A hosted control plane has no nodes. */
 export const CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
-/** The node that runs the only control plane, if the cluster has other nodes too. No Service can move while it is lost. */
-export const soleControlPlane = readOnce((nodes: Nodes): string | undefined => {
-  const [first, ...others] = [...nodes.values()].filter(({ labels }) => CONTROL_PLANE in labels);
-  return others.length === 0 && nodes.size > 1 ? first?.name : undefined;
+const MICROK8S_CONTROL_PLANE = "node.kubernetes.io/microk8s-controlplane";
+/** k3s and RKE2 label the members of etcd. */
+const ETCD = "node-role.kubernetes.io/etcd";
+
+/** The taints with which distributions keep workloads off their servers. */
+export const SERVER_TAINTS: ReadonlySet<string> = new Set([
+  CONTROL_PLANE,
+  "node-role.kubernetes.io/master",
+  "CriticalAddonsOnly",
+]);
+
+/** The nodes that the control plane cannot do without, if the cluster has other nodes too. No Service can move while one is lost. */
+export const vitalNodes = readOnce((nodes: Nodes): ReadonlySet<string> => {
+  const labelled = (...keys: string[]): string[] =>
+    [...nodes.values()].filter(({ labels }) => keys.some((key) => key in labels)).map(({ name }) => name);
+  const [servers, etcd] = [labelled(CONTROL_PLANE, MICROK8S_CONTROL_PLANE), labelled(ETCD)];
+  // Two members of etcd have no quorum after one loss.
+  const vital = new Set([...(servers.length === 1 ? servers : []), ...(etcd.length <= 2 ? etcd : [])]);
+  return vital.size < nodes.size ? vital : new Set();
 });
 
-export const isOnSoleControlPlane = (node: string | undefined, nodes: Nodes | undefined): boolean =>
-  node !== undefined && nodes !== undefined && node === soleControlPlane(nodes);
+export const isOnVitalNode = (node: string | undefined, nodes: Nodes | undefined): boolean =>
+  node !== undefined && nodes !== undefined && vitalNodes(nodes).has(node);
 
 /** With this taint an administrator states that a node is shut down. */
 export const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";

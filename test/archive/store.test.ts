@@ -90,6 +90,14 @@ test.runIf(THOROUGH)("lists more than a page", async () => {
   expect((await store.list("", undefined, keys[0])).map(({ key }) => key)).toEqual(keys.slice(1));
 });
 
+test("a stand-in for a bucket with Object Lock, which demands a checksum, takes every size", async () => {
+  using front = await listen((asked, answer) => {
+    if (asked.method === "PUT" && asked.headers["content-md5"] === undefined) answer.writeHead(400).end();
+    else forwardTo(minio)(asked, answer);
+  });
+  await expectEverySize(openStore({ ...minio.location(), endpoint: front.endpoint }, minio.secretFolder));
+});
+
 test("drops only old uploads", async () => {
   const store = openStore(garage.location("uploads"), garage.secretFolder);
   await garage.client.send(new CreateMultipartUploadCommand({ Bucket: garage.bucket, Key: "uploads/v1/left" }));

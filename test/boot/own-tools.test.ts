@@ -53,16 +53,19 @@ test.concurrent("a command that the image lacks is named", async (context) => {
   expect(await pod.terminationMessage()).toContain("the image has no program 'sh' in PATH");
 });
 
-test.concurrent("a Docker Hardened Image without arguments reads the configuration file of its CMD", async (context) => {
-  const pod = await (await sandboxWith("none", context)).pod();
-  const root = join(pod.home, "image");
-  await mkdir(join(root, "etc/redis"), { recursive: true });
-  await writeFile(join(root, "etc/os-release"), 'NAME="Docker Hardened Images (Debian)"\n');
-  await writeFile(join(root, "etc/redis/redis.conf"), "hz 41\n");
-  pod.startRedis([], { env: { REDIS_HA_IMAGE_ROOT: root } });
-  await until("the server", async () => (await pod.role()) !== "");
-  expect(await pod.config("hz")).toEqual({ hz: "41" });
-});
+test.concurrent.for([[], ["--maxmemory", "1gb"]])(
+  "a Docker Hardened Image reads its configuration file: %j",
+  async (args, context) => {
+    const pod = await (await sandboxWith("none", context)).pod();
+    const root = join(pod.home, "image");
+    await mkdir(join(root, "etc/redis"), { recursive: true });
+    await writeFile(join(root, "etc/os-release"), 'NAME="Docker Hardened Images (Debian)"\n');
+    await writeFile(join(root, "etc/redis/redis.conf"), "hz 41\n");
+    pod.startRedis(args, { env: { REDIS_HA_IMAGE_ROOT: root } });
+    await until("the server", async () => (await pod.role()) !== "");
+    expect(await pod.config("hz")).toEqual({ hz: "41" });
+  },
+);
 
 test("`guard created` prints the creation time of a file", async () => {
   const printed = execFileSync(await guardBinary(), ["created", import.meta.filename], { encoding: "utf8" });

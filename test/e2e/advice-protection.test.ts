@@ -100,7 +100,7 @@ test("pods on one node", LONG, async ({ k8s }) => {
     await cache.start({}, 2);
     const printed = await untilPrinted(cache.doctor, ADVICE.uncordon(second).text);
     await follow(ADVICE.uncordon(second), printed);
-    await follow(ADVICE.spreadOwnPods(SYSTEM, DEPLOYMENT.webhook), printed);
+    await follow(ADVICE.renewOwnPods(SYSTEM, DEPLOYMENT.webhook), printed);
     await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", DEPLOYMENT.webhook]);
     await scaleRedisHa(k8s, 2);
     await untilApart(() => webhookPods(k8s));

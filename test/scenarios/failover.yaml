@@ -250,7 +250,7 @@ among equals a pod that stays is chosen:
       pods: { b: terminating, c: node-going }
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
-      plan: ["promote d b c for failover after a: votes 2 epoch 8 others b c told a b c"]
+      plan: ["promote d c b for failover after a: votes 2 epoch 8 others b c told a b c"]
 
 a terminating candidate with more data is chosen first:
   about: a second change of master costs less than lost data; the new master then hands over without loss

@@ -20,7 +20,7 @@ import type { Memory } from "../../../model/memory.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { canFollow } from "../../../model/servers/rdb-format.ts";
 import { FAILOVER } from "../../../model/timing.ts";
-import { isOnSoleControlPlane } from "../../../model/workloads/nodes.ts";
+import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
 import { isEnding } from "../../model/stopping.ts";
 import { isAheadOf, NO_OFFSET } from "../recovery/rank-for-recovery.ts";
 
@@ -139,7 +139,7 @@ function stayingVersions({ members }: GroupFacts): string[] {
 }
 
 /**
- * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, will stay, has its data on
+ * Sorts candidates, best first. The criteria, in order: highest offset, has keys, can save, is ready, will stay, has its data on
  * disk, the others can follow its version (so that an upgrade can still be undone), newest revision, configured role
  * (`master`, then `auto`), lowest priority value (as in Redis), not beside the only control plane, pod name. There are
  * no ties, so all processes of redis-ha choose the same candidate.
@@ -150,15 +150,16 @@ export function rank(facts: GroupFacts, candidates: readonly RedisMember[], byOf
   const versions = stayingVersions(facts);
   const followable = new Set(versions.filter((ofMaster) => versions.every((version) => canFollow(version, ofMaster))));
   const score = ({ member, redis }: RedisMember): number =>
-    (redis.keys > 0 ? 128 : 0) +
-    (redis.cannotSave ? 0 : 64) +
+    (redis.keys > 0 ? 256 : 0) +
+    (redis.cannotSave ? 0 : 128) +
+    (member.pod.unready || isEnding(member) ? 0 : 64) +
     (willStay(member) ? 32 : 0) +
     (dataState(redis) === "on-disk" ? 16 : 0) +
     (followable.has(redis.version) ? 8 : 0) +
     (member.pod.revision === newest ? 4 : 0) +
     (member.pod.role === "master" ? 2 : 0) +
     (member.pod.role === "auto" ? 1 : 0);
-  const isBesideControlPlane = ({ member }: RedisMember): boolean => isOnSoleControlPlane(member.pod.node, facts.nodes);
+  const isBesideControlPlane = ({ member }: RedisMember): boolean => isOnVitalNode(member.pod.node, facts.nodes);
   return [...candidates].sort((a, b) => {
     if (byOffset && a.redis.offset !== b.redis.offset) return b.redis.offset - a.redis.offset;
     return (

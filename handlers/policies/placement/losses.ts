@@ -5,7 +5,7 @@ import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
 import { addressOf, majority, ownRedis, redisMembers, sentinelMembers } from "../../../model/members.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
-import { CONTROL_PLANE, type NodeFact, type Nodes } from "../../../model/workloads/nodes.ts";
+import { type NodeFact, type Nodes, SERVER_TAINTS } from "../../../model/workloads/nodes.ts";
 import type { Move } from "../../../model/workloads/survival.ts";
 import { priorityOf } from "../failover/successor.ts";
 
@@ -54,7 +54,7 @@ const LEAVING = /^(ToBeDeletedByClusterAutoscaler|DeletionCandidateOfClusterAuto
 
 /** The nodes that are meant for workloads, whatever their state, and their zones. */
 export const workersOf = readOnce((nodes: Nodes): Readonly<Record<"node" | "zone", ReadonlySet<string>>> => {
-  const workers = [...nodes.values()].filter(({ taints }) => !taints.some(({ key }) => key === CONTROL_PLANE));
+  const workers = [...nodes.values()].filter(({ taints }) => !taints.some(({ key }) => SERVER_TAINTS.has(key)));
   return { node: new Set(workers.map(({ name }) => name)), zone: new Set(workers.flatMap(({ zone }) => zone ?? [])) };
 });
 

@@ -6,7 +6,7 @@ import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { failingRoute } from "../../../model/status/failed-writes.ts";
-import { isOnSoleControlPlane } from "../../../model/workloads/nodes.ts";
+import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
 import type { Risk, Survival, Unrest } from "../../../model/workloads/survival.ts";
 import { fatalLosses, type Lack, type Layout, workersOf } from "./losses.ts";
 import { awaitedIn } from "./unrest.ts";
@@ -123,7 +123,7 @@ function ownRisks(facts: GroupFacts, layout: Layout): Risk[] {
     const message = `redis-ha runs its ${kind} only on node ${name}: if it is lost, ${WITHOUT[kind]} until a new pod runs`;
     if (others.length === 0)
       return [{ kind, name, level: "info", message, help: ADVICE.scaleOwnDeployment(own.namespace, own[kind].deployment).text }];
-    const help = ADVICE.spreadOwnPods(own.namespace, own[kind].deployment).text;
+    const help = ADVICE.renewOwnPods(own.namespace, own[kind].deployment).text;
     return [{ kind, name, level: count >= ENOUGH ? "warning" : "info", message, help }];
   });
 }
@@ -138,9 +138,9 @@ function routeRisks({ failedWrites }: GroupFacts): Risk[] {
 /** Without a successor on another node, the risks of the group's size or places say more. */
 function controlPlaneRisks({ group, nodes }: GroupFacts, { pods }: Layout): Risk[] {
   const name = pods.find(({ isMaster }) => isMaster)?.node;
-  const hasSuccessor = pods.some(({ mayBeMaster, node }) => mayBeMaster && node !== name);
-  if (name === undefined || !isOnSoleControlPlane(name, nodes) || !hasSuccessor) return [];
-  const message = `the master is on node ${name}, which runs the only control plane: if it is lost, no Service can move until it is back`;
+  const hasSuccessor = pods.some(({ mayBeMaster, node }) => mayBeMaster && !isOnVitalNode(node, nodes));
+  if (name === undefined || !isOnVitalNode(name, nodes) || !hasSuccessor) return [];
+  const message = `the master is on node ${name}, which runs the only control plane or a member that etcd needs: if it is lost, no Service can move until it is back`;
   return [{ kind: "control-plane", name, level: "warning", message, help: ADVICE.leaveControlPlane(group).text }];
 }
 

@@ -13,7 +13,7 @@ import {
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP } from "../../../model/timing.ts";
-import { soleControlPlane } from "../../../model/workloads/nodes.ts";
+import { vitalNodes } from "../../../model/workloads/nodes.ts";
 import { placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
 import { CHECKS_OUTSIDERS } from "../adoption/adopt.ts";
 import { start } from "../archive/start.ts";
@@ -107,8 +107,8 @@ function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: n
   if (up.some(({ redis }) => redis.keys > 0)) return undefined;
   // All pods are empty. Prefer the role `master` to `auto`, then a node that does not run the only control plane, then the
   // oldest pod. Never choose the role `replica`.
-  const controlPlane = facts.nodes && soleControlPlane(facts.nodes);
-  const mayBeBesideIt = ({ node }: PodFact): boolean => controlPlane !== undefined && (node ?? controlPlane) === controlPlane;
+  const vital = facts.nodes === undefined ? new Set<string>() : vitalNodes(facts.nodes);
+  const mayBeBesideIt = ({ node }: PodFact): boolean => (node === undefined ? vital.size > 0 : vital.has(node));
   const order = ({ pod }: MemberFact): number => (pod.role === "master" ? 0 : 2) + Number(mayBeBesideIt(pod));
   const wanted = members
     .filter(({ pod }) => pod.role !== "replica" && !pod.terminating && !pod.orphan)

@@ -20,3 +20,9 @@ test.each([
   const output = execFileSync("/bin/sh", spec?.containers[0]?.command?.slice(1), { env: { PATH: folder }, encoding: "utf8" });
   expect(output.split(" --port 6379")[0]).toBe(started);
 });
+
+test("the pod for an archive without a group gets the installation's pull Secrets", () => {
+  const template = templateFor({}, { server: "redis:8", archiver: "redis-ha", pullSecrets: ["registry"] });
+  const { spec } = exportPod({ namespace: "shop", cluster: "archive", service: undefined }, template, [], 60) as Pod;
+  expect(spec?.imagePullSecrets).toEqual([{ name: "registry" }]);
+});

@@ -52,7 +52,7 @@ async function redisHa(args, nodes, programs) {
 test.for([
   ["docker", "save --output (\\S+)", "kind", "load image-archive --name=dev", KIND],
   ["buildah", "push \\S+ docker-archive:([^:]+)", "minikube", "image load --profile=dev", MINIKUBE],
-  ["podman", "save --output (\\S+)", "k3d", "image import --cluster=my-dev", K3D],
+  ["podman", "save --output (\\S+)", "k3d", "image import --mode=direct --cluster=my-dev", K3D],
 ])(
   "%s builds for the nodes' platform, and both images are loaded before the installation",
   async ([tool, save, loader, load, node]) => {

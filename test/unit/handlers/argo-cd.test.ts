@@ -40,6 +40,13 @@ describe("the overridden fields", () => {
       [],
     ],
     ["a selector that lost a key", "Service", { selector: { role: "master" } }, { selector: {} }, ["spec.selector"]],
+    [
+      "maxUnavailable",
+      "StatefulSet",
+      { updateStrategy: { rollingUpdate: { maxUnavailable: 2 } } },
+      { updateStrategy: { rollingUpdate: { partition: 0 } } },
+      ["spec.updateStrategy"],
+    ],
     ["a false that is left out", "Service", { publishNotReadyAddresses: false }, {}, []],
   ])("%s", ([, kind, wanted, live, overridden]) => {
     expect(argoTrackingOf(kind, applied(wanted, live))).toEqual({ instance: "shop", overridden });

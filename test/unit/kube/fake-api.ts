@@ -25,6 +25,8 @@ export interface FakeApi {
   putSilently(path: string, object: KubeObject): void;
   /** Sends this line to every watch, even if it is no valid event. */
   sendLine(line: string): void;
+  /** Sets the versions back and loses all objects without an event, like a restore of an old snapshot of etcd. */
+  restoreEtcd(): void;
   breakWatches(): void;
   watches(): number;
   close(): Promise<void>;
@@ -71,6 +73,10 @@ export async function startFakeApi(): Promise<FakeApi> {
     },
     sendLine: (line) => {
       for (const stream of streams.keys()) stream.write(`${line}\n`);
+    },
+    restoreEtcd: () => {
+      objects.clear();
+      version = 1;
     },
     breakWatches: () => {
       for (const stream of streams.keys()) stream.destroy();

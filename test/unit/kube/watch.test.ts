@@ -140,6 +140,27 @@ describe("watchObjects", () => {
     expect(restarts).toEqual([]);
   });
 
+  test("starts afresh after a restore of etcd", async () => {
+    api.put(at("a"), pod("a"));
+    api.put(at("b"), pod("b"));
+    const one = await started({ relistMs: 100 });
+    api.restoreEtcd();
+    api.putSilently(at("b"), pod("b"));
+    await vi.waitFor(() => expect([...one.items().values()]).toMatchObject([{ metadata: { name: "b", resourceVersion: "2" } }]));
+    expect(restarts).toHaveLength(1);
+  });
+
+  test("waits as long as the server asks", async () => {
+    const times: number[] = [];
+    api.fault = (request, response) => {
+      if (!request.url?.includes("watch=true") || times.push(performance.now()) > 1) return false;
+      response.writeHead(429, { "retry-after": "1" }).end("{}");
+      return true;
+    };
+    await started();
+    expect((times[1] ?? 0) - (times[0] ?? 0)).toBeGreaterThan(900);
+  });
+
   test("a periodic list is given up if too many objects change meanwhile", async () => {
     const firstPage = Promise.withResolvers<never>();
     const list = vi.spyOn(api.kube, "list");
