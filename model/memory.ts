@@ -96,7 +96,9 @@ export interface Memory extends CausesMemory, CopiesMemory {
   readonly endpointsLate: { readonly uid: string; readonly since: number } | undefined;
   /** since when a Service has not led to the confirmed master (`uid`), and how; undefined: all do, or there is no master */
   readonly unrouted?: { readonly uid: string; readonly since: number; readonly how: string } | undefined;
-  /** the run ID of the master that was last made to give its role to the pod which the master Service selects */
+  /** the server that copies a plain Redis, and from when its readiness says that it has passed its probes */
+  readonly adopter?: { readonly runId: string; readonly judgedAt: number } | undefined;
+  /** the run ID of the present master, if it was made to give its role to the pod which the master Service selects */
   readonly roleReturnedBy?: string | undefined;
   /**
    * Counts how often redis-ha has pointed the Service's selector at the current master. `at` is the time of the last

@@ -164,6 +164,7 @@ export const REASON = {
   MaxclientsReached: "MaxclientsReached",
   BufferLimitReached: "BufferLimitReached",
   MasterUnreachable: "MasterUnreachable",
+  MasterStalling: "MasterStalling",
   // the loop of a group, and the Lease
   ActFailed: "ActFailed",
   LeaseTaken: "LeaseTaken",
@@ -224,6 +225,7 @@ const CAUSES: readonly Reason[] = [
   REASON.MaxclientsReached,
   REASON.BufferLimitReached,
   REASON.MasterUnreachable,
+  REASON.MasterStalling,
   REASON.StartRefused,
   REASON.CannotSave,
   REASON.WritesAtReplica,

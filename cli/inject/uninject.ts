@@ -23,7 +23,7 @@ import {
 } from "../../webhook/json.ts";
 import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
 import { type Operation, Patch, type Path } from "../../webhook/pod/patch.ts";
-import { tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
+import { EXEC_READINESS, ONCE_FLAG, tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
 import { SCRATCH_LISTS } from "../../webhook/pod/scratch-volumes.ts";
 import { SENTINEL_PROBE_TIMES } from "../../webhook/pod/sentinel-container.ts";
@@ -121,12 +121,21 @@ function container(work: Work, object: JsonObject, index: number, port: number):
     if (alive && own.length > 0 && own[0] !== WAIT_FLAG) work.replace([...path, name, "exec", "command"], own);
     else if (alive || injected.some((one) => covers(field(object, name), one))) work.remove([...path, name]);
   }
-  const [wrapper, ...ownReadiness] = strings(at(object, "readinessProbe", "exec", "command")) ?? [];
-  if (wrapper === INJECTED.readyCommand) work.replace([...path, "readinessProbe", "exec", "command"], ownReadiness);
+  unwrapReadinessProbe(work, object, [...path, "readinessProbe"], port);
   const hook = at(object, "lifecycle", "preStop", "exec", "command");
   if (JSON.stringify(hook) !== JSON.stringify([INJECTED.preStopCommand])) return;
   const others = Object.keys(asObject(field(object, "lifecycle")) ?? {}).filter((key) => key !== "preStop");
   work.remove(others.length === 0 ? [...path, "lifecycle"] : [...path, "lifecycle", "preStop"]);
+}
+
+function unwrapReadinessProbe(work: Work, container: JsonObject, path: Path, port: number): void {
+  const { exec, ...probe } = asObject(field(container, "readinessProbe")) ?? {};
+  const [wrapper, ...words] = strings(at(exec, "command")) ?? [];
+  if (wrapper !== INJECTED.readyCommand) return;
+  while (words[0] === ONCE_FLAG) words.splice(0, 2 + Math.max(0, Number(words[1]) || 0));
+  if (words[0] !== INJECTED.aliveCommand) work.replace([...path, "exec", "command"], words);
+  else if (covers(probe, EXEC_READINESS)) work.remove(path);
+  else work.replace(path, { tcpSocket: { port }, ...probe });
 }
 
 /**

@@ -177,8 +177,9 @@ log "$start_line"
 if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ]; then
   ! placeholder_answers ||
     die "refused: another server listens on $HA_PLACEHOLDER_HOST:$HA_PLACEHOLDER_PORT, and a waiting replica would sync from it. Use another port for that server"
-  # For the probe `ready`.
-  : >"$folder/awaits-master"
+  # For the probes. This shell becomes the server.
+  rm -f "$folder/load-progress"
+  echo $$ >"$folder/awaits-master"
 fi
 
 # Turn the user's own `replicaof` into a comment, so that the file shows only the line that is in force.

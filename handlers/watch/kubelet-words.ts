@@ -26,13 +26,32 @@ const said = (reason: string | undefined, message: string | undefined, container
 });
 
 /** @param server the name of the container that runs Redis */
-export function kubeletWords(pod: Pod, server: string | undefined): Pick<PodFact, "obstacle" | "kill"> & ServerMemory {
+export function kubeletWords(
+  pod: Pod,
+  server: string | undefined,
+): Pick<PodFact, "obstacle" | "kill"> & ServerMemory & Readiness {
   const obstacle = isStopping(pod) ? undefined : obstacleOf(pod);
   const kill = evictionOf(pod) ?? killOf(pod, server);
   return {
     ...(obstacle === undefined ? {} : { obstacle }),
     ...(kill === undefined ? {} : { kill }),
     ...serverMemory(pod, server),
+    ...readinessOf(pod, server),
+  };
+}
+
+type Readiness = Pick<PodFact, "unready" | "verdictMs">;
+
+/** The kubelet needs a moment to publish a result. */
+const STATUS_DELAY_S = 2;
+
+function readinessOf({ spec, status }: Pod, server: string | undefined): Readiness {
+  const probe = spec?.containers.find(({ name }) => name === server)?.readinessProbe;
+  const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = probe ?? {};
+  const verdictMs = (periodSeconds * failureThreshold + timeoutSeconds + STATUS_DELAY_S) * 1000;
+  return {
+    ...(status?.containerStatuses?.find(({ name }) => name === server)?.ready === false && { unready: true }),
+    ...(probe?.exec?.command?.[0] === INJECTED.readyCommand && { verdictMs }),
   };
 }
 

@@ -150,8 +150,8 @@ function slotFacts({ metadata }: Pod): Pick<PodFact, "slot" | "writtenOff" | "of
 }
 
 function ownProbeOf({ spec }: Pod): Pick<PodFact, "hasOwnProbe"> {
-  const programs = (spec?.containers ?? []).flatMap(({ readinessProbe }) => readinessProbe?.exec?.command?.[0] ?? []);
-  return programs.some((program) => program !== INJECTED.aliveCommand) ? { hasOwnProbe: true } : {};
+  const commands = (spec?.containers ?? []).map(({ readinessProbe }) => readinessProbe?.exec?.command ?? []);
+  return commands.some((words) => words.length > 0 && !words.includes(INJECTED.aliveCommand)) ? { hasOwnProbe: true } : {};
 }
 
 function mayEndOf({ status }: Pod): Pick<PodFact, "mayEnd"> {

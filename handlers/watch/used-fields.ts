@@ -5,7 +5,7 @@
 
 import { type Fields, METADATA, pick } from "../../kube/pick.ts";
 import type { NetworkPolicy, Pod, PodDisruptionBudget, Service } from "../../kube/types.ts";
-import { ENV, LABEL, MANAGED_BY } from "../../model/names.ts";
+import { ENV, INJECTED, LABEL, MANAGED_BY } from "../../model/names.ts";
 import { ALSO_IN_ENV } from "../../model/settings/annotation-table.ts";
 import { ARCHIVER_ENV } from "../../model/settings/archive-settings.ts";
 
@@ -25,6 +25,7 @@ const STATE = {
   terminated: { exitCode: true, reason: true, message: true, finishedAt: true },
 } as const;
 const STATUS = { name: true, ready: true, restartCount: true, state: STATE, lastState: STATE } as const;
+const PROBE = { exec: { command: true }, periodSeconds: true, timeoutSeconds: true, failureThreshold: true } as const;
 const POD: Fields<Pod> = {
   metadata: {
     ...METADATA,
@@ -42,7 +43,7 @@ const POD: Fields<Pod> = {
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,
     readinessGates: true,
-    containers: { ...CONTAINER, image: true, readinessProbe: { exec: { command: true } } },
+    containers: { ...CONTAINER, image: true, readinessProbe: PROBE },
     initContainers: CONTAINER,
     volumes: {
       name: true,
@@ -85,9 +86,12 @@ export function usedOfPod(whole: Pod): Pod {
   const pod = pick(whole, POD);
   for (const container of [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])])
     if (container.env) container.env = container.env.filter(({ name }) => VARIABLES.has(name));
-  // The arguments of a probe can have a password.
+  // The arguments of a probe can have a password. Only the programs of redis-ha stay.
   for (const { readinessProbe } of pod.spec?.containers ?? [])
-    if (readinessProbe?.exec?.command) readinessProbe.exec.command = readinessProbe.exec.command.slice(0, 1);
+    if (readinessProbe?.exec?.command)
+      readinessProbe.exec.command = readinessProbe.exec.command.filter(
+        (word, index, { length }) => index === 0 || (index === length - 2 && word === INJECTED.aliveCommand),
+      );
   return pod;
 }
 

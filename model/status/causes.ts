@@ -115,6 +115,19 @@ export interface CausesMemory {
   readonly quorumShortSince?: number | undefined;
   /** since when too few sentinels have reached the confirmed master with this pod UID */
   readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
+  readonly silence?: Silence | undefined;
+}
+
+/** The recent stalls of the master with this run ID. */
+export interface Silence {
+  readonly runId: string | undefined;
+  /** the time of the last round */
+  readonly at: number;
+  readonly spans: readonly { readonly from: number; readonly to: number }[];
+  /** since when they have added up to too much */
+  readonly tooLongSince: number | undefined;
+  /** when a master last lost its role after such stalls */
+  readonly movedAt: number | undefined;
 }
 
 const HELP = ". What helps: ";

@@ -129,6 +129,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   MaxmemoryReached: "a server is near `maxmemory`, or has refused a write for it",
   MaxclientsReached: "a server is near `maxclients`, or has rejected a connection",
   BufferLimitReached: "a server closed a connection because its buffer was full",
+  MasterStalling: "the master was silent for most of the last minute",
   MasterUnreachable: "some sentinels do not reach the running master",
   ActFailed: "an action of the handlers failed",
   LeaseTaken: "this replica of the handlers leads now",

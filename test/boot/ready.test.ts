@@ -1,5 +1,6 @@
 /** A user's readiness probe must not keep a StatefulSet from starting the pods that a recovery waits for. */
 import { existsSync } from "node:fs";
+import { utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
@@ -65,4 +66,33 @@ test("the probes pass while a server without a master loads in silence, and not 
   expect(await pod.probe("--wait"), "the startup probe").toBe(0);
   expect(await pod.probe(...FAILS), "a liveness probe").toBe(0);
   expect(await pod.readinessProbe(...FAILS)).toBe(0);
+
+  pod.redis.signal("SIGSTOP");
+  expect(await pod.probe(...FAILS), "a load that has just stopped").toBe(0);
+  const twoMinutesAgo = new Date(Date.now() - 120_000);
+  await utimes(join(pod.home, "redis/load-progress"), twoMinutesAgo, twoMinutesAgo);
+  expect(await pod.probe(...FAILS), "a load that hangs").toBe(3);
+});
+
+test("the commands of the other probes must pass once, unless they fail because a replica refuses writes", async ({
+  onTestFinished,
+}) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "dash", "");
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  const once = (script: string): string[] => ["--once", "3", "sh", "-c", script];
+  const passes = ["sh", "-c", "exit 0"];
+  pod.startRedis(["--replica-serve-stale-data", "yes"]);
+  await pod.up();
+  expect(await pod.readinessProbe(...once("exit 3"), ...passes), "without a master").toBe(0);
+
+  await pod.call("replicaof", "no", "one");
+  await until("the watcher", async () => (await pod.redis.log()).includes("this server is the master"));
+  expect(await pod.readinessProbe(...once("exit 0"), ...once("exit 3"), ...passes)).toBe(1);
+  expect(await pod.readinessProbe(...once("exit 3"), ...once("exit 0"), ...FAILS), "the readiness probe itself").toBe(3);
+  expect(await pod.readinessProbe(...once("exit 3"), ...once("exit 3"), ...passes), "both have passed").toBe(0);
+
+  await pod.call("replicaof", pod.ip, "1");
+  const writes = once(`redis-cli -h ${pod.ip} set health 1 | grep OK`);
+  expect(await pod.readinessProbe(...writes, "true")).toBe(0);
 });

@@ -50,6 +50,7 @@ export function podOf(
     ...(words.has("written-off") && { writtenOff: true }),
     ...(words.has("stateful") && { ofStatefulSet: true }),
     ...sharedName(words),
+    ...readiness(words),
     slot: words.has("slotless") ? undefined : words.number("slot", slot),
     roleLabel: words.has("unlabelled") ? undefined : (label ?? usualLabel),
     hasReadinessGate: words.has("gate"),
@@ -69,6 +70,11 @@ export function podOf(
     },
     settingErrors: words.has("unreadable") ? ['redis-ha.io/quorum: "x" is not allowed'] : [],
   };
+}
+
+function readiness(words: Words): Pick<PodFact, "unready" | "verdictMs"> {
+  const verdictMs = words.time("verdict");
+  return { ...(words.has("unready") && { unready: true }), ...(verdictMs !== undefined && { verdictMs }) };
 }
 
 /** `named=a.pods`: the pod has the host name a in the headless Service pods. */

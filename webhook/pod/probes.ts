@@ -8,6 +8,8 @@ import type { PodView } from "./view.ts";
 /** With a grace period below this many seconds, a master may not have time to hand its role over to a replica. */
 const SHORT_GRACE_S = 10;
 
+const RESTARTING_PROBES = ["startupProbe", "livenessProbe"];
+
 /** With this argument, docker/boot/alive waits up to 20 s for the server. */
 export const WAIT_FLAG = "--wait";
 
@@ -38,11 +40,14 @@ export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
  * start a process each time, and need the password. It would also fail for the replies LOADING and MASTERDOWN, which
  * are normal. The readiness gate, not a probe, shows whether the data is in sync.
  */
-export function injectProbes({ target, settings, fresh }: PodView, patch: Patch, warnings: string[]): void {
-  const { object, index } = target;
-  for (const name of ["startupProbe", "livenessProbe"]) restartOnlySilentServer(object, index, name, settings.port, patch);
+export function injectProbes(view: PodView, patch: Patch, warnings: string[]): void {
+  const { target, settings, fresh } = view;
+  const { index } = target;
+  for (const name of RESTARTING_PROBES) restartOnlySilentServer(target.object, index, name, settings.port, patch);
   // In an upgrade, a reinvocation can get a pod with the boot image of an earlier release, which lacks the script.
-  if (fresh) wrapReadinessProbe(object, index, patch);
+  const readinessProbe = fresh ? wrappedReadinessProbe(view) : undefined;
+  if (readinessProbe !== undefined) patch.set(["spec", "containers", index], target.object, "readinessProbe", readinessProbe);
+  const object = { ...target.object, ...(readinessProbe && { readinessProbe }) };
   if (settings.tlsSecret !== undefined) {
     injectTlsProbes(object, index, settings.port, patch, warnings);
     return;
@@ -72,13 +77,40 @@ function restartOnlySilentServer(container: JsonObject, index: number, name: str
   if (timeoutS < COMMAND_TIMEOUT_S) patch.set(path, at(container, name), "timeoutSeconds", COMMAND_TIMEOUT_S);
 }
 
-/** Wraps the user's exec probe in docker/boot/ready, because a server gives no PONG before its group has a master. */
-function wrapReadinessProbe(container: JsonObject, index: number, patch: Patch): void {
-  const command = strings(at(container, "readinessProbe", "exec", "command")) ?? [];
-  const [program] = command;
-  if (program === undefined || program === INJECTED.aliveCommand || program === INJECTED.readyCommand) return;
-  patch.replace(["spec", "containers", index, "readinessProbe", "exec", "command"], [INJECTED.readyCommand, ...command]);
+/** In the arguments of docker/boot/ready, the number of words of a command follows this flag, and then that command. */
+export const ONCE_FLAG = "--once";
+/** The readiness probe that is added if it must run a command. */
+export const EXEC_READINESS = { periodSeconds: 5, failureThreshold: 3 } as const;
+
+const commandOf = (container: JsonObject, probe: string): readonly string[] =>
+  strings(at(container, probe, "exec", "command")) ?? [];
+
+/**
+ * Returns the readiness probe inside docker/boot/ready, or undefined if no command of the user needs that. A server gives
+ * no PONG before its group has a master. The script also runs the commands of the other probes until they have passed once.
+ */
+function wrappedReadinessProbe({ target: { object }, settings: { port, tlsSecret } }: PodView): JsonObject | undefined {
+  const own = commandOf(object, "readinessProbe");
+  if (own[0] === INJECTED.aliveCommand || own[0] === INJECTED.readyCommand) return undefined;
+  const unfit = probesUnfitFor(object, tlsSecret !== undefined);
+  const others = RESTARTING_PROBES.filter(
+    (name) => (commandOf(object, name)[0] ?? INJECTED.aliveCommand) !== INJECTED.aliveCommand && !unfit.includes(name),
+  );
+  const given = asObject(field(object, "readinessProbe"));
+  const { tcpSocket, ...probe }: JsonObject = given ?? EXEC_READINESS;
+  const asksServer = given === undefined || isPortOf(object, at(tcpSocket, "port"), port);
+  if (own.length === 0 && (others.length === 0 || !asksServer)) return undefined;
+  const once = others.map((name) => commandOf(object, name)).flatMap((words) => [ONCE_FLAG, String(words.length), ...words]);
+  const command = [INJECTED.readyCommand, ...once, ...(own.length > 0 ? own : [INJECTED.aliveCommand, String(port)])];
+  const timeouts = [...others, "readinessProbe"].map((name) => asNumber(at(object, name, "timeoutSeconds")) ?? 1);
+  return { ...probe, exec: { command }, ...(others.length > 0 && { timeoutSeconds: Math.max(COMMAND_TIMEOUT_S, ...timeouts) }) };
 }
+
+const isPortOf = (container: JsonObject, given: Json | undefined, port: number): boolean =>
+  given === port ||
+  objects(field(container, "ports")).some(
+    ({ object }) => given !== undefined && field(object, "name") === given && field(object, "containerPort") === port,
+  );
 
 /** A probe that succeeds if a server answers on this port, whatever the answer. */
 export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJECTED.aliveCommand, String(port)] } });

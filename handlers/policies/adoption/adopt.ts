@@ -18,6 +18,7 @@ import {
   sameAddress,
   sentinelMembers,
 } from "../../../model/members.ts";
+import type { Memory } from "../../../model/memory.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { hasCaughtUp } from "../../../model/servers/caught-up.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
@@ -87,7 +88,18 @@ function adoptFrom(context: Context, source: OutsiderFact, copies: readonly stri
   if (own.length > 0 && facts.pool === "unread") return { actions: [], state: "waiting", stop: true };
   if (own.length > 0 && isUnused(plain)) return NOTHING;
   if (own.length > 0) return waitForChoice(facts, source, own);
-  return withinMemory(context, source, plain, () => copyAndTakeOver(context, source, plain));
+  const judged = { ...context, memory: { ...context.memory, adopter: probedAdopter(context, source) } };
+  const step = withinMemory(judged, source, plain, () => copyAndTakeOver(judged, source, plain));
+  return { ...step, memory: { ...step.memory, adopter: judged.memory.adopter } };
+}
+
+/** A server passes its readiness probe until it is given a master (docker/boot/ready), and the kubelet keeps that success for a while. */
+function probedAdopter({ facts, memory }: Context, source: OutsiderFact): Memory["adopter"] {
+  const { member, redis } = followersOf(facts, source).find((one) => one.redis.loading) ?? adopter(facts) ?? {};
+  if (member?.pod.verdictMs === undefined || redis === undefined || !sameAddress(redis.master, source.address)) return undefined;
+  return memory.adopter?.runId === redis.runId
+    ? memory.adopter
+    : { runId: redis.runId, judgedAt: facts.at + member.pod.verdictMs };
 }
 
 /** Whether a plain Redis has no keys, and shows no sign that it ever had any. A queue that is worked off shows one. */
@@ -124,6 +136,8 @@ function copyAndTakeOver({ facts, found, memory }: Context, source: OutsiderFact
     return waiting(REASON.Adopting, `${nameOf(successor.member)} writes its append-only file, while ${source.pod} keeps serving`);
   const forServices = waitForServices(facts, source.pod);
   if (forServices !== undefined) return forServices;
+  if (successor.member.pod.unready || facts.at < (memory.adopter?.judgedAt ?? 0))
+    return waiting(REASON.Adopting, `${nameOf(successor.member)} must pass its probes, while ${source.pod} keeps serving`);
   // A hand-over pauses writes. Do not start it while the replica is far behind, or right after a failed try.
   const isBehind = hasCaughtUp(memory.offsets, successor.redis, plain) !== true;
   if (isBehind || facts.at < memory.handoverNotBefore) return { actions: [], state: "waiting", stop: true };

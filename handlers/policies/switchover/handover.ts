@@ -1,9 +1,10 @@
 /**
  * Replaces the master without losing a write: if its pod is being deleted, its container is being stopped, its node is
- * cordoned, it cannot save, its Service cannot move to it, or a user requests it (docs/architecture.md, "A planned change of master").
+ * cordoned, it cannot save, it stalls again and again, its release is not ready, its Service cannot move to it, or a user
+ * requests it (docs/architecture.md, "A planned change of master").
  */
 
-import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";
+import type { Address, GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
 import {
   addressOf,
   highestEpoch,
@@ -26,9 +27,10 @@ import { REASON } from "../../../model/reasons.ts";
 import { hasCaughtUp } from "../../../model/servers/caught-up.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { listed } from "../../../model/text/short.ts";
-import { LAG } from "../../../model/timing.ts";
+import { FAILOVER, LAG } from "../../../model/timing.ts";
 import { isEnding } from "../../model/stopping.ts";
-import { handoverCandidates, lacksData, priorityOf, rank } from "../failover/successor.ts";
+import { stallingSince } from "../failover/stalling.ts";
+import { handoverCandidates, lacksData, newestRevision, priorityOf, rank } from "../failover/successor.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { pendingHandover, proxiesAreReady } from "./proxies.ts";
 import { type HeldBack, heldBackByRehearsal } from "./rehearsal.ts";
@@ -60,7 +62,23 @@ function cause(context: Context): string | undefined {
   if (request(context) !== undefined) return "a user requested a switchover";
   if (found.redis.cannotSave) return `${pod.name} can't save to its disk and refuses writes`;
   if (pod.nodeGoing) return `node ${pod.node ?? "?"} is cordoned or deleted`;
-  return undefined;
+  if (stallingSince(context) !== undefined) return `${pod.name} was silent for most of the last minute`;
+  return isBadRelease(context, pod) ? NOT_READY : undefined;
+}
+
+const NOT_READY = "the master's pod is not ready, unlike a pod of the previous revision";
+
+/** Such a pod wins a failover if it has the newest data. The role only moves to older pods, so it cannot go back and forth. */
+function isBadRelease({ facts }: Context, master: PodFact): boolean {
+  const isReadyAndOlder = ({ pod }: MemberFact): boolean =>
+    !pod.unready && pod.inSync === true && pod.revision !== master.revision && pod.workload?.name === master.workload?.name;
+  return master.unready === true && master.revision === newestRevision(facts) && redisMembers(facts).some(isReadyAndOlder);
+}
+
+/** The first replica that catches up gets the role, so one that is not ready may only compete with its like. */
+function preferReady(replicas: readonly RedisMember[]): RedisMember[] {
+  const ready = replicas.filter(({ member }) => !member.pod.unready);
+  return ready.length > 0 ? ready : [...replicas];
 }
 
 /**
@@ -117,7 +135,7 @@ function worthAPause(
   const close = replicas.filter((one) => !lagging.includes(one));
   const { terminating, orphan } = master.member.pod;
   const wouldSucceed = facts.settings.promotion === "sentinel" ? lagging.length === 0 : close.length > 0;
-  return { eligible: wouldSucceed || terminating || orphan ? [...close, ...lagging] : [], lagging };
+  return { eligible: wouldSucceed || terminating || orphan ? [...preferReady(close), ...lagging] : [], lagging };
 }
 
 /** Waits out a short lag without a word, and reports a longer one. */
@@ -138,7 +156,8 @@ function fitSuccessors(
   const all = handoverCandidates(context.facts, master.address);
   const candidates = isEnding(master.member) ? all : askedFor(context, all);
   if (typeof candidates === "string" || !masterMayStay) return candidates;
-  return candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave);
+  const isNoWorse = ({ unready }: PodFact): boolean => !unready || master.redis.cannotSave;
+  return candidates.filter(({ member, redis }) => !member.pod.nodeGoing && !redis.cannotSave && isNoWorse(member.pod));
 }
 
 /** Returns the step that waits until the API server and kube-proxy can move the Service; undefined: they can. */
@@ -176,7 +195,10 @@ export const handover: Policy = (context): Step => {
   const why = cause(context);
   if (found.kind !== "confirmed" || why === undefined || !facts.leading)
     return { actions: [], memory: { handoverWanted: undefined } };
-  const handoverWanted = pendingHandover(memory, why, facts.at);
+  // A stalling master answers too briefly for a wait that begins anew each time.
+  const handoverWanted = pendingHandover(memory, why, stallingSince(context) ?? facts.at);
+  if (why === NOT_READY && facts.at - handoverWanted.since < FAILOVER.unreadyMs)
+    return { actions: [], memory: { handoverWanted } };
   const asked = request(context);
   if (asked !== undefined && asked === found.member.pod.name) {
     return { actions: [{ kind: "mark-service", halted: facts.masterService?.halted, clearRequests: ["handover"] }] };

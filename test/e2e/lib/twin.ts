@@ -13,6 +13,15 @@ import type { Space } from "./scenario.ts";
 
 export type Kind = "deployment" | "statefulset";
 
+type Probe = "readinessProbe" | "startupProbe";
+
+export interface SetUp {
+  /** which probe runs the script */
+  readonly probe?: Probe;
+  /** the group begins as a plain Redis, and gets its annotation with the first release */
+  readonly isAdopted?: boolean;
+}
+
 /** What a release changes in the server's container. Its arguments are added to the usual ones. */
 export interface Release {
   readonly args?: readonly string[];
@@ -55,14 +64,24 @@ export class Twin {
   readonly #isGroup: boolean;
   readonly #size: number;
   readonly #service: Target;
+  readonly #probe: Probe;
   #hasClaim = false;
+  #isAnnotated: boolean;
 
-  constructor(k8s: K8s, space: Space, kind: Kind, name: "plain" | "cache") {
+  constructor(
+    k8s: K8s,
+    space: Space,
+    kind: Kind,
+    name: "plain" | "cache",
+    { probe = "readinessProbe", isAdopted = false }: SetUp = {},
+  ) {
+    this.#probe = probe;
+    this.#isAnnotated = name === "cache" && !isAdopted;
     this.#space = space;
     this.#cache = new Cache(k8s, space.namespace, kind, name);
     this.#isGroup = name === "cache";
-    this.#size = this.#isGroup ? 3 : 1;
-    this.#service = { host: this.#isGroup ? masterServiceName(name) : name, port: REDIS_PORT };
+    this.#size = this.#isAnnotated ? 3 : 1;
+    this.#service = { host: this.#isAnnotated ? masterServiceName(name) : name, port: REDIS_PORT };
   }
 
   /** @param needsVolume gives a Deployment a PVC. A StatefulSet always has them */
@@ -70,7 +89,7 @@ export class Twin {
     const { name, kind } = this.#cache.workload;
     this.#hasClaim = needsVolume && kind === "deployment";
     if (this.#hasClaim) await this.#cache.applyObject("v1", "PersistentVolumeClaim", name, CLAIM_SPEC);
-    if (!this.#isGroup)
+    if (!this.#isAnnotated)
       await this.#cache.applyObject("v1", "Service", name, { selector: { app: name }, ports: [{ port: REDIS_PORT }] });
     await this.#cache.rollOut(this.#manifest({}), this.#size);
     await waitUntil(`the keys of ${name}`, STEP_MS, () => script(this.#space.client, this.#service, FILL));
@@ -80,6 +99,7 @@ export class Twin {
   async release(release: Release): Promise<Seen> {
     const old = new Set((await this.#cache.pods()).map(uidOf));
     const newPods = async (): Promise<Pod[]> => (await this.#cache.pods()).filter((pod) => !old.has(uidOf(pod)));
+    this.#isAnnotated = this.#isGroup;
     await this.#cache.apply(this.#manifest(release));
     await waitUntil(`a Warning about a new pod of ${this.#cache.workload.name}`, STEP_MS, async () => {
       const query = { fieldSelector: "type=Warning,source=kubelet" };
@@ -90,6 +110,15 @@ export class Twin {
     const isRolledOut = await this.#isRolledOut(2 * LOAD_MS);
     const keys = await this.#work().catch(() => undefined);
     return { isRolledOut, brokenPods: (await newPods()).length, keys, waitedMs: 0 };
+  }
+
+  /** Crashes the server that the application uses. It saves first, so that a plain Redis with a volume keeps its keys. */
+  async crash(): Promise<Seen> {
+    await this.#space.client.command(this.#service, "SHUTDOWN", "SAVE").catch(() => undefined);
+    const began = performance.now();
+    const keys = await waitUntil(`a write to ${this.#service.host}`, STEP_MS, () => this.#work());
+    const waitedMs = performance.now() - began;
+    return { isRolledOut: await this.#isRolledOut(1000), brokenPods: 0, keys, waitedMs };
   }
 
   async undo(): Promise<Seen> {
@@ -156,9 +185,9 @@ export class Twin {
     const allArgs = [...ANSWERS_WHILE_LOADING, "--key-load-delay", delayFor(LOAD_MS), ...args];
     return {
       spec: { ...spec, replicas: this.#size },
-      annotations: this.#isGroup ? ofGroup : {},
+      annotations: this.#isAnnotated ? ofGroup : {},
       pod,
-      server: { ...server, ...changes, args: allArgs, readinessProbe: PROBE },
+      server: { ...server, ...changes, args: allArgs, [this.#probe]: PROBE },
     };
   }
 }

@@ -176,6 +176,17 @@ describe("uninject", () => {
     expect(at(back, "spec")).toEqual(own);
   });
 
+  test.each([
+    {},
+    { readinessProbe: { exec: { command: ["mine"] }, timeoutSeconds: 5 } },
+    { readinessProbe: { tcpSocket: { port: 6379 }, timeoutSeconds: 5 } },
+  ])("a readiness probe gives back the liveness command that it ran too: %j", (probes) => {
+    const livenessProbe = { exec: { command: ["redis-cli", "ping"] }, timeoutSeconds: 5 };
+    const own = { containers: [{ name: "redis", image: "redis:7", livenessProbe, ...probes }] };
+    const pod = injected(redisPod({ cluster: "cache" }, own));
+    expect(at(apply(pod, uninject(pod)), "spec")).toEqual(own);
+  });
+
   test("the workload's own annotations are removed from a file too, because the webhook would copy them again", () => {
     const text = inject(DEPLOYMENT.replace("  name: cache #", "  annotations: {redis-ha.io/cluster: cache}\n  name: cache #"), {
       full: true,

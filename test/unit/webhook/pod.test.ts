@@ -235,6 +235,19 @@ test("the user's readiness probe runs in `ready`, once, and keeps its time limit
   }
 });
 
+test.each([
+  ["none", undefined, ["/redis-ha/bin/alive", "6379"]],
+  ["a command", { exec: { command: ["mine"] } }, ["mine"]],
+  ["the server's port", { tcpSocket: { port: 6379 } }, ["/redis-ha/bin/alive", "6379"]],
+  ["another port", { tcpSocket: { port: 80 } }, undefined],
+])("the startup and liveness commands also run in the readiness probe: %s", (_, readinessProbe, last) => {
+  const probes = { startupProbe: { exec: { command: ["a", "b"] } }, livenessProbe: { exec: { command: ["c"] } } };
+  const containers = [{ name: "redis", image: "x", ...probes, ...(readinessProbe && { readinessProbe }) }];
+  const server = named(at(injected(redisPod({ cluster: "cache" }, { containers })), "spec", "containers"), "redis")?.object;
+  const command = last && ["/redis-ha/bin/ready", "--once", "2", "a", "b", "--once", "1", "c", ...last];
+  expect(at(server, "readinessProbe", "exec", "command")).toEqual(command);
+});
+
 describe("command forms", () => {
   test.each([
     ["nothing", {}, undefined, undefined],
