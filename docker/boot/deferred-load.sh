@@ -129,7 +129,7 @@ copy_stage() {
 # True if the copy has made no progress, and the group has had no master, for longer than a failover takes.
 is_master_lost() {
   received_before=$received received=$(field master_sync_read_bytes)
-  if [ "${received:-0}" -gt "${received_before:-0}" ] || [ "$(role_of "$(field master_host)" "$(field master_port)")" = master ]; then
+  if [ "${received:-0}" -gt "${received_before:-0}" ] || is_group_master "$(field master_host)" "$(field master_port)"; then
     master_seen_at=$(now)
     return 1
   fi

@@ -342,10 +342,9 @@ role_of() {
 }
 
 # is_group_master HOST PORT: true if the server there is a master, and no plain Redis that has got the address of a former
-# one. A replica of that server would lose its data. With a required password, no replica can sync from such a server.
+# one. A replica of that server would lose its data, or with a password wait for ever.
 is_group_master() {
   [ "$(role_of "$1" "$2")" = master ] || return 1
-  [ -z "${REDIS_HA_PASSWORD:-}" ] || [ -n "$HA_OPEN_USER_LINE" ] || return 0
   cli 1 "$1" "$2" config get syslog-ident | grep -q '^redis-ha uid='
 }
 

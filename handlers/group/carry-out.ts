@@ -2,12 +2,13 @@
  * Carries out a plan: urgent actions one by one, then the others in parallel or in the background. `ACTIONS`
  * (act/actions.ts) gives the phase of each action.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { steadyNow } from "../../model/clock.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import type { Action } from "../../model/plan.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
-import { FAILOVER, TRANSFER } from "../../model/timing.ts";
+import { FAILED_WRITES, FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { ACTIONS, act } from "../act/actions.ts";
 import { type ActContext, type ActResult, messageOf, type Passwords } from "../act/context.ts";
 import { keepTimeline } from "../act/keep-timeline.ts";
@@ -151,7 +152,14 @@ export class CarryOut {
         if (this.#links.isClosed) return;
         this.#recordTimeline(timeline);
         const service = source.masterServiceName();
-        if (source.service(service) !== undefined && this.#admitWrite()) background(keepTimeline(kube, group, service, timeline));
+        if (source.service(service) === undefined || !this.#admitWrite()) return;
+        const keep = (): Promise<void> => keepTimeline(kube, group, service, timeline);
+        // No round repeats this write, and only a repeated failure gets a Warning.
+        const keepLater = async (): Promise<void> => {
+          await sleep(FAILED_WRITES.reportAfterMs, undefined, { ref: false });
+          if (!this.#links.isClosed) await keep();
+        };
+        background(keep().catch(keepLater));
       },
       background,
     };

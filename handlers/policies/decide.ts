@@ -34,6 +34,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
     lostFile: undefined,
     ableToChoose: undefined,
     promotionsTried: 0,
+    roleReturnedBy: memory.roleReturnedBy === found.redis.runId ? memory.roleReturnedBy : undefined,
     previous: sameAddress(memory.master?.address, found.address) ? memory.previous : (memory.master?.address ?? memory.previous),
     master: {
       uid: found.member.pod.uid,

@@ -149,8 +149,15 @@ export class GroupSecret {
     if (typeof found === "string") return await this.#take(key, found);
     const exists = found !== undefined;
     const problem = `Secret ${place.name}, which ${ANNOTATION.auth} names, ${found?.problem ?? "does not exist"}`;
+    if (running === undefined) await this.#readOfRunningPod(pods);
     if (this.#serves(pods)) throw new Error(`${problem}. Running pods keep their password`);
     return this.#halt(place, problem, running, exists);
+  }
+
+  /** For a rollout whose new pods cannot start. A process that has started since does not know the password of the others. */
+  async #readOfRunningPod(pods: readonly PodFact[]): Promise<void> {
+    const settings = pods.find(({ started, ended }) => started && !ended)?.settings;
+    if (settings !== undefined && !this.#serves(pods)) await this.#read(pods, settings, keyOf(settings));
   }
 
   /** Running pods have the password of the copy. `#check` looks for a newer one, so that no round waits for that. */
@@ -160,6 +167,8 @@ export class GroupSecret {
       return await this.#take(key, (copy?.password ?? (await this.#copy.update(pods, this.#inUse(pods)))) || undefined);
     } catch (error) {
       if (!(error instanceof UnknownPassword)) throw error;
+      if (running === undefined) await this.#readOfRunningPod(pods);
+      if (running === undefined && this.#serves(pods)) throw error;
       const message = `${error.message}, so no pod can start. Correct that, or set ${ANNOTATION.auth} to secret:NAME/KEY or none`;
       this.#halted = { reason: REASON.HaltedSecretMissing, message };
       this.#notifier.raise(this.#halted);

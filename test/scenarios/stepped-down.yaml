@@ -22,6 +22,15 @@ a master that has resigned is not taken for dead, and gets its role back:
       sentinels: { c: a 7 s_down unanswered=8s }
       plan: [resume a]
 
+a master that has resigned during a hold gets its role back:
+  about: the hold blocks the PINGs of the sentinels, and ends only for a confirmed master
+  rounds:
+    - redis: { a: replica none 1000 standing=resigned lag=0, b: replica a 1000, c: timeout }
+      sentinels: { a: a 7 s_down unanswered=6s, b: timeout, c: timeout }
+      service: { selects: a, record: a epoch 7 replid=history-1 }
+      plan: []
+    - { at: 1s, sentinels: { b: a 7 s_down unanswered=6s }, plan: [resume a] }
+
 a master that has resigned needs no recovery:
   about: with `recovery manual` a recovery would need a person, although the fault has healed
   rounds:

@@ -17,7 +17,7 @@ const LOSSES = {
 /** INV2 does not excuse this loss, so that any other way to it still fails a run. */
 const UNANNOUNCED = "elected-sentinel-ends-before-its-hello.json";
 /** A loss also depends on the random delays of a run, which every change of the models shifts. */
-const SEEDS = 15;
+const SEEDS = 60;
 
 const pool = new WorkerPool(1);
 afterAll(() => pool.end());

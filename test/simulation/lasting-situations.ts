@@ -7,6 +7,10 @@ import type { Random } from "./world/random.ts";
 const BEGINS_AT = 4000;
 /** How long the state outlasts the loss: enough for a grace period, for the wait for a command, and for its effect. */
 const WATCHED_MS = 90_000;
+/** The Lease of a killed leader has expired by then. */
+const RESTART_BEFORE_MS = 7000;
+/** Before the state ends early (availability.ts). */
+const REPEATS_AFTER_MS = 9000;
 
 export const STATES = Object.keys(LASTING_STATES) as LastingState[];
 
@@ -50,6 +54,20 @@ export const shrinksBesideStall = (stallMs: number): Fault[] => [
   { at: 10_000, kind: "lasting state", state: "scaled to 1", of: "replica", ms: stallMs + WATCHED_MS },
 ];
 
+/** No pod of the handlers has seen the state begin. */
+const restartOfHandlers = (at: number): Fault[] => [
+  { at, kind: "kill handler", who: "follower", ms: 500 },
+  { at, kind: "kill handler", who: "leader", ms: 500 },
+];
+
+/** Adds a restart of the handlers before the loss, which is the last fault, and a crash of the next master after a crash. */
+export function withRestartAndRepeat(faults: readonly Fault[]): Fault[] {
+  const loss = faults.at(-1);
+  if (loss === undefined) return [];
+  const repeat = loss.kind === "kill redis" ? [{ ...loss, at: loss.at + REPEATS_AFTER_MS }] : [];
+  return [...faults.slice(0, -1), ...restartOfHandlers(loss.at - RESTART_BEFORE_MS), loss, ...repeat];
+}
+
 export function drawLastingSituation(random: Random, drawn: Shape): { shape: Shape; faults: Fault[] } {
   // A second handler outlives the master's node.
   const shape: Shape = { ...drawn, handlers: 2, replicas: random.pick([3, 3, 3, 5]) };
@@ -59,13 +77,7 @@ export function drawLastingSituation(random: Random, drawn: Shape): { shape: Sha
   const afterMs = random.pick([8000, 32_000, 32_000, 62_000]) + random.integer(0, 12_000);
   const workload = random.pick(Object.values(WORKLOADS));
   const of = random.pick(["replica", "sentinel"] as const);
-  return {
-    shape: {
-      ...shape,
-      ...workload,
-      nodes: shape.replicas + random.integer(0, 1),
-      reuse: random.chance(0.3),
-    },
-    faults: lossInState(workload, random.pick(STATES), random.pick(Object.values(LOSSES)), afterMs, of),
-  };
+  const whole = { ...shape, ...workload, nodes: shape.replicas + random.integer(0, 1), reuse: random.chance(0.3) };
+  const faults = lossInState(workload, random.pick(STATES), random.pick(Object.values(LOSSES)), afterMs, of);
+  return { shape: whole, faults: random.chance(0.5) ? withRestartAndRepeat(faults) : faults };
 }

@@ -1,7 +1,7 @@
 /** Loses the master in each lasting state. A full run tries every combination, and a smaller one each state once. */
 import { afterAll, expect, test } from "vitest";
 import { forChosen, isFullRun } from "../full-run.ts";
-import { LOSSES, lossInState, STATES, shrinksBesideStall, WORKLOADS } from "./lasting-situations.ts";
+import { LOSSES, lossInState, STATES, shrinksBesideStall, WORKLOADS, withRestartAndRepeat } from "./lasting-situations.ts";
 import { WorkerPool } from "./worker-pool.ts";
 
 const pool = new WorkerPool(1);
@@ -36,6 +36,14 @@ forChosen(
   ({ workload, loss }) => isFullRun() || (workload === "Deployment" && loss === "node without power"),
 )("$workload, $state: $loss", async ({ plan }: (typeof CASES)[number]) => {
   expect(await pool.run(plan, false)).toMatchObject({ broken: "", why: "" });
+});
+
+forChosen(
+  test,
+  CASES.filter(({ loss }) => loss === "crash"),
+  ({ workload }) => isFullRun() || workload === "Deployment",
+)("$workload, $state: the handlers restart, and two masters crash", async ({ plan }: (typeof CASES)[number]) => {
+  expect(await pool.run({ ...plan, faults: withRestartAndRepeat(plan.faults) }, false)).toMatchObject({ broken: "", why: "" });
 });
 
 test("a StatefulSet that is scaled to 1 beside a stalled pod gets a master without a person", async () => {

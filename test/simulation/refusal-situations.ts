@@ -47,5 +47,8 @@ export function drawRefusal(random: Random, shape: Shape): { shape: Shape; fault
     { at: at + Math.round(random.between(8000, 20_000)), kind: "kill redis", target: "master" },
     { at: at + Math.round(random.between(0, 20_000)), kind: "kill handler", who: "leader", ms: 3000 },
   ]);
-  return { shape, faults: random.chance(0.3) ? [refusal, event, second] : [refusal, event] };
+  if (random.chance(0.3)) return { shape, faults: [refusal, event, second] };
+  if (event.kind !== "kill redis" || random.chance(0.5)) return { shape, faults: [refusal, event] };
+  // The role has returned to the restarted master by then.
+  return { shape, faults: [{ ...refusal, ms: 2 * REFUSED_MS }, event, { ...event, at: at + REFUSED_MS }] };
 }

@@ -99,7 +99,8 @@ export class StatusLaws {
 }
 
 function longestGapMs([rule, event, ...others]: readonly Fault[]): number | undefined {
-  if (rule?.kind !== "refuse writes" || !STOP_THE_SERVICE.has(rule.write) || others.length > 0) return undefined;
+  const isRepeat = ({ kind, at }: Fault): boolean => kind === event?.kind && at - event.at > LIMIT_MS.crash;
+  if (rule?.kind !== "refuse writes" || !STOP_THE_SERVICE.has(rule.write) || !others.every(isRepeat)) return undefined;
   if (event?.kind === "ask for a handover") return LIMIT_MS.request;
   return event?.kind === "kill redis" ? LIMIT_MS.crash : undefined;
 }

@@ -8,6 +8,7 @@ import type { GroupFacts, MasterRecord, MemberFact } from "../../../model/facts.
 import {
   hasResigned,
   livingMajority,
+  monitoring,
   nameOf,
   ownRedis,
   type RedisMember,
@@ -17,6 +18,7 @@ import {
 } from "../../../model/members.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
+import { isHeld } from "../../model/hold.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { toChoose, toPreview } from "./promote-on-request.ts";
 import { begunPromotions } from "./proof.ts";
@@ -41,7 +43,11 @@ export const resume: Policy = (context): Step => {
   const { facts, found } = context;
   const member = resignedMaster(context);
   if (member === undefined || found.kind !== "named") return NOTHING;
-  const isConfirmed = sentinelsReaching(facts, found.address).length >= livingMajority(facts);
+  // A hold blocks the sentinels' PINGs, which wait behind their hello messages. It also keeps the resumed master from taking writes.
+  const redis = ownRedis(member);
+  const naming = monitoring(facts).filter(({ master }) => sameAddress(master.address, found.address));
+  const confirming = redis !== undefined && isHeld(redis) ? naming : sentinelsReaching(facts, found.address);
+  const isConfirmed = confirming.length >= livingMajority(facts);
   if (isConfirmed && !sentinelElecting(facts) && facts.hint === undefined)
     return { actions: facts.leading ? [{ kind: "resume", member }] : [], state: "masterless", stop: true };
   const message =

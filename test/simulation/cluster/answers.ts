@@ -117,7 +117,6 @@ export async function roleOf(asker: Asker, ip: string): Promise<readonly string[
 /** Models is_group_master in lib.sh. */
 export async function isGroupMaster(asker: Asker, ip: string): Promise<boolean> {
   if ((await roleOf(asker, ip))[0] !== "master") return false;
-  if (asker.password !== undefined) return true;
   const replies = await call(asker, ip, REDIS_PORT, [["CONFIG", "GET", BOOT_REPORT_PARAMETER]]);
   return String(replies?.[0]).includes("redis-ha uid=");
 }

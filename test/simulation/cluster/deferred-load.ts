@@ -5,7 +5,7 @@ import { infoFields } from "../../../handlers/observe/replies.ts";
 import { REDIS_PORT } from "../../../model/names.ts";
 import type { Disk } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
-import { call, roleOf } from "./answers.ts";
+import { call, isGroupMaster, roleOf } from "./answers.ts";
 import { chooseMaster, type Pod } from "./boot.ts";
 
 const SUCCESSOR_WAIT_MS = 4000;
@@ -49,7 +49,7 @@ export async function watchDeferredLoad(pod: Pod, server: RedisServer, restart: 
   const isMasterLost = async (master: string): Promise<boolean> => {
     const hasProgressed = server.following.receivedBytes > received;
     received = server.following.receivedBytes;
-    if (hasProgressed || (await roleOf(pod, master))[0] === "master") masterSeenAt = Date.now();
+    if (hasProgressed || (await isGroupMaster(pod, master))) masterSeenAt = Date.now();
     const overdueMs = Date.now() - masterSeenAt - pod.downAfterMs;
     return overdueMs > ELECTION_WAIT_MS || (overdueMs > 0 && !(await hasSuccessor(pod)));
   };

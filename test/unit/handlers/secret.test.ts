@@ -212,6 +212,19 @@ test("a roll-out to a missing Secret does not stop the running group", async () 
   expect(kept.value).toBe("own");
 });
 
+test.each([
+  [{ kind: "none" }, undefined],
+  [{ kind: "generated" }, "in-use"],
+] as const)("nor does it stop one with %j if the handlers start during that roll-out", async (auth, password) => {
+  put("in-use");
+  const wanted = { ...settings, auth: { kind: "secret", name: "missing", key: "password" } } as const;
+  const old = RUNNING.map((pod) => ({ ...pod, settings: { ...settings, auth } }));
+  const pods = [...old, ...NEW.map((pod) => ({ ...pod, settings: wanted }))];
+  const restarted = secret();
+  await expect(restarted.ensure(pods, wanted, false)).rejects.toThrow("Running pods keep their password");
+  expect([restarted.known, restarted.value, restarted.halted]).toEqual([true, password, undefined]);
+});
+
 test("scaled to 0, the user's Secret deleted, scaled up: halted, because no pod can start", async () => {
   putOwn({ pw: Buffer.from("own").toString("base64") });
   const kept = secret();
