@@ -35,7 +35,8 @@ export async function markPod(context: ActContext, action: MarkPodAction): Promi
   const { pod, role, inSync, givenUp, mayEnd, groupRuns } = action;
   const marked = role && { labels: { [LABEL.role]: role }, annotations: { [DELETION_COST]: COST[role] } };
   // Without its role label, the pod leaves the replicas' Service. The readiness gate would need the pod's kubelet.
-  const unmarked = givenUp && pod.hasRedis && { labels: { [LABEL.role]: null }, annotations: { [DELETION_COST]: null } };
+  const unmarked = (givenUp || pod.ended) &&
+    pod.hasRedis && { labels: { [LABEL.role]: null }, annotations: { [DELETION_COST]: null } };
   const conditions = [
     ...(inSync === undefined ? [] : [inSyncCondition(inSync)]),
     ...(givenUp === undefined ? [] : [givenUpCondition(givenUp)]),

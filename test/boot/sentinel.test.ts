@@ -65,6 +65,30 @@ describe("identity", () => {
     expect(await early.sentinel.log()).not.toContain(PASSWORD);
   });
 
+  test("a sentinel that rejects its own file starts again with its identity, its epoch and the state of a peer", async () => {
+    sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "ash");
+    const [pod, peer] = [await sandbox.pod("0"), await sandbox.pod("1")];
+    await sandbox.publish([pod, peer]);
+    peer.startRedis([]);
+    for (const one of [pod, peer]) one.startSentinel();
+    await Promise.all([id(pod), id(peer), peer.up()]);
+    await peer.call("replicaof", "no", "one");
+    await monitor([pod, peer], peer);
+    pod.sentinel.kill();
+    await pod.sentinel.ended;
+    const twice = `sentinel known-replica ${GROUP} ${pod.ip} 6379\n`.repeat(2);
+    await writeFile(
+      join(pod.home, "sentinel/sentinel.conf"),
+      (await conf(pod)).replace("current-epoch 0", "current-epoch 7") + twice,
+    );
+    pod.startSentinel();
+    expect(await pod.sentinel.ended).toBe(1);
+    pod.startSentinel();
+    expect(await id(pod)).toBe(idOf("0"));
+    expect(await pod.monitored()).toMatchObject({ ip: peer.ip, "parallel-syncs": "3" });
+    expect(await conf(pod)).toContain(`sentinel leader-epoch ${GROUP} 7`);
+  });
+
   test("a restarted sentinel keeps its state, even if its slot and its identity have changed", async () => {
     sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "ash");
     const pod = await sandbox.pod("1");
@@ -295,28 +319,32 @@ test("a pod discards the files that a backup tool has restored from another pod"
   expect(await readdir(join(original.home, "redis"))).toContain("repaired");
 });
 
-test("a pod without a password does not follow a plain Redis at the address of its former master", async ({ onTestFinished }) => {
-  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "dash", "");
-  onTestFinished(() => sandbox.close());
-  const [master, pod] = [await sandbox.pod("0"), await sandbox.pod("1")];
-  master.startRedis([]);
-  pod.startSentinel();
-  await id(pod);
-  await master.up();
-  await master.call("replicaof", "no", "one");
-  await pod.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "1");
-  pod.startRedis([]);
-  expect(await pod.up()).toContain(`slave ${master.ip} 6379`);
+test.for(["", PASSWORD])(
+  "a pod with the password %j does not follow a plain Redis at the address of its former master",
+  async (password, { onTestFinished }) => {
+    const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "dash", password);
+    onTestFinished(() => sandbox.close());
+    const [master, pod] = [await sandbox.pod("0"), await sandbox.pod("1")];
+    master.startRedis([]);
+    pod.startSentinel();
+    await id(pod);
+    await master.up();
+    await master.call("replicaof", "no", "one");
+    await pod.callSentinel("sentinel", "monitor", GROUP, master.ip, "6379", "1");
+    if (password !== "") await pod.callSentinel("sentinel", "set", GROUP, "auth-pass", password);
+    pod.startRedis([]);
+    expect(await pod.up()).toContain(`slave ${master.ip} 6379`);
 
-  for (const { redis } of [pod, master]) redis.kill();
-  await Promise.all([pod.redis.ended, master.redis.ended]);
-  const stranger = spawn(sandbox.binary.server, ["--bind", master.ip, "--save", "", "--protected-mode", "no"], {
-    stdio: "ignore",
-  });
-  onTestFinished(() => void stranger.kill("SIGKILL"));
-  await until("the plain Redis", async () => (await master.role()) === "master");
-  await until("the sentinel's link", async () => (await pod.monitored()).flags === "master");
-  pod.startRedis([]);
-  expect(await pod.up()).toContain(`slave ${pod.ip} 6378`);
-  expect(await pod.redis.log()).toContain("is a plain Redis");
-});
+    for (const { redis } of [pod, master]) redis.kill();
+    await Promise.all([pod.redis.ended, master.redis.ended]);
+    const stranger = spawn(sandbox.binary.server, ["--bind", master.ip, "--save", "", "--protected-mode", "no"], {
+      stdio: "ignore",
+    });
+    onTestFinished(() => void stranger.kill("SIGKILL"));
+    await until("the plain Redis", async () => (await master.role()) === "master");
+    await until("the sentinel's link", async () => (await pod.monitored()).flags === "master");
+    pod.startRedis([]);
+    expect(await pod.up()).toContain(`slave ${pod.ip} 6378`);
+    expect(await pod.redis.log()).toContain("is a plain Redis");
+  },
+);

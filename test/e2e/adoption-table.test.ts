@@ -40,17 +40,18 @@ const TITLED_CELLS = CELLS.map((cell) => [titleOf(cell), cell] as const);
 
 forChosen(test.concurrent, TITLED_CELLS, ([title]) => isChosen(title))("%s", LIMIT, async ([, cell], { k8s, space }) => {
   const plain = new Plain(k8s, space, cell);
-  await plain.start();
+  const yaml = await plain.start();
   if (cell.outcome === "refused") {
     await plain.runPrinted(commandsIn(await plain.change("annotate", GROUP)));
     await plain.untilGroup();
-    expect(await plain.keys()).toBe(KEYS);
-    return;
-  }
-  await plain.losesNothingIn(async () => {
-    expect(await plain.change("annotate", GROUP)).toBe("");
-    await plain.untilGroup(cell.pods);
-  });
+  } else
+    await plain.losesNothingIn(async () => {
+      expect(await plain.change("annotate", GROUP)).toBe("");
+      await plain.untilGroup(cell.pods);
+    });
+  await space.apply({ yaml });
+  await plain.untilGroup();
+  expect(await plain.keys()).toBe(KEYS);
 });
 
 test.concurrent(

@@ -84,3 +84,14 @@ the labels do not wait for endpoints that stay behind:
     - at: 3s
       plan: [mark a replica not in sync, mark b master]
       says: [EndpointsLate]
+
+an evicted master loses its role label:
+  about: its pod stays, and a selector of the role would find two masters
+  show: [mark-pod]
+  rounds:
+    - redis: { a: refused, b: master 1000, c: replica b 1000 }
+      pods: { a: ended label=master }
+      sentinels: { a: refused, b: b 8, c: b 8 }
+      service: { selects: b, record: b epoch 8 }
+      plan: [mark a]
+    - { at: 1s, pods: { a: ended unlabelled }, plan: [] }

@@ -44,6 +44,8 @@ export function workloadPatch(
 export function rollOutPatch(workload: WorkloadFacts, { replicas, strategy }: RollOutPlan): readonly Operation[] {
   const patch = new Patch();
   if (strategy !== undefined && workload.kind === "StatefulSet") patch.set(["spec"], {}, "updateStrategy", strategy);
+  // An apply of a manifest with OnDelete leaves the `rollingUpdate` of an earlier override. A Deployment's is removed by the apply.
+  if (strategy === undefined && workload.hasStrayRollingUpdate) patch.remove(["spec", "updateStrategy", "rollingUpdate"]);
   if (replicas !== workload.replicas) patch.set(["spec"], {}, "replicas", replicas);
   if (strategy !== undefined && workload.kind === "Deployment") patch.set(["spec"], {}, "strategy", strategy);
   return patch.operations;

@@ -47,6 +47,8 @@ export interface WorkloadFacts {
   readonly updateStrategy: "one-at-a-time" | "on-delete" | "custom";
   /** how many pods that strategy may end at once: a number, or a percentage */
   readonly endsAtOnce: number | string;
+  /** that strategy has `rollingUpdate` beside another type, which the API server refuses */
+  readonly hasStrayRollingUpdate: boolean;
   /** that strategy keeps the pods with a lower ordinal */
   readonly partition: number;
   /** it is a StatefulSet that deletes the PVCs of the pods that a scale-down removes */
@@ -123,6 +125,9 @@ export function readWorkload(value: unknown): WorkloadFacts {
     strategy: readStrategy(at(value, "spec", "strategy")),
     updateStrategy: readUpdateStrategy(at(value, "spec", "updateStrategy")),
     endsAtOnce: readEndsAtOnce(at(value, "spec", "updateStrategy")),
+    hasStrayRollingUpdate:
+      isObject("spec", "updateStrategy", "rollingUpdate") &&
+      (at(value, "spec", "updateStrategy", "type") ?? "RollingUpdate") !== "RollingUpdate",
     partition: count("spec", "updateStrategy", "rollingUpdate", "partition"),
     deletesClaims: at(value, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled") === "Delete",
     startsPodsInOrder: kind === "StatefulSet" && at(value, "spec", "podManagementPolicy") !== "Parallel",

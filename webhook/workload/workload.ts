@@ -81,7 +81,7 @@ function admitWithoutAnnotations(old: WorkloadFacts | undefined, workload: Workl
   const planned: PlannedChange = { change, adoption: NO_ADOPTION, plan, settings: NO_FINDINGS, pod: NO_FINDINGS, context };
   const { errors, warnings } = runChecks(planned, ({ withoutAnnotations }) => withoutAnnotations === true);
   if (errors.length > 0) return { ...skip("not-annotated"), errors };
-  if (plan.strategy === undefined) return { ...skip("not-annotated"), warnings };
+  if (plan.strategy === undefined && !workload.hasStrayRollingUpdate) return { ...skip("not-annotated"), warnings };
   return {
     operations: rollOutPatch(workload, plan),
     warnings: [...plan.corrections, ...plan.warnings, ...warnings],

@@ -51,7 +51,10 @@ export const marks: Policy = (context): Step => {
   // The new master's label changes the EndpointSlices of the replicas' Service. If kube-proxy saw that change first, it
   // would apply the master Service's change a second later (docs/design/routing.md).
   if (found.member.pod.roleLabel === "replica" && awaitsEndpoints(context)) return NOTHING;
-  const actions: Action[] = [];
+  // An evicted pod stays until somebody deletes it, and a selector of the role would still find it.
+  const actions: Action[] = facts.members
+    .filter(({ pod }) => pod.ended && pod.hasRedis && !pod.terminating && !pod.orphan && pod.roleLabel !== undefined)
+    .map(({ pod }) => ({ kind: "mark-pod", pod, role: undefined, inSync: undefined }));
   for (const member of redisMembers(facts)) {
     if (member.pod.orphan || member.pod.givenUp || countsAsGivenUp(context, member)) continue;
     const role = member === found.member ? "master" : "replica";

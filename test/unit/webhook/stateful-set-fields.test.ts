@@ -39,6 +39,13 @@ test.for<[number, JsonObject]>([
   expect(admitted(statefulSet({ replicas, updateStrategy })).strategy).toEqual(updateStrategy);
 });
 
+test("a manifest with OnDelete can be applied over the strategy of its adoption, also to remove redis-ha", () => {
+  const stored = statefulSet({ replicas: 1, updateStrategy: rolling({ partition: 0 }) });
+  const spec = { replicas: 1, updateStrategy: { type: "OnDelete", rollingUpdate: { partition: 0 } } };
+  for (const applied of [statefulSet(spec), workload({}, {}, { kind: "StatefulSet", spec })])
+    expect(admitted(applied, stored).strategy).toEqual({ type: "OnDelete" });
+});
+
 test.for([
   ["Delete", "the group stops, and its data is lost"],
   ["Retain", "the group stops"],
