@@ -8,7 +8,7 @@ import { steadyNow } from "../../model/clock.ts";
 import { MARK } from "../../model/names.ts";
 import type { FailedWrite, WritePurpose } from "../../model/status/failed-writes.ts";
 import { FAILED_WRITES } from "../../model/timing.ts";
-import { answerOf, isVerdict } from "../model/api-answer.ts";
+import { answerOf, isPassing, isVerdict, refusesDryRuns } from "../model/api-answer.ts";
 import { isFailedBinding } from "../owned/own-bindings.ts";
 
 type Write = Pick<KubeRequest, "method" | "path" | "body" | "query">;
@@ -88,7 +88,8 @@ export class FailedWrites {
     const key = `${purpose} ${name} ${isRehearsal}`;
     const onError = (error: unknown): void => {
       const isHeldByBudget = purpose === "eviction" && isThrottled(error);
-      if (isConflict(error) || isNotFound(error) || isHeldByBudget) this.#failing.delete(key);
+      const isOnlyDryRun = error instanceof KubeError && refusesDryRuns(error);
+      if (isConflict(error) || isNotFound(error) || isHeldByBudget || isOnlyDryRun) this.#failing.delete(key);
       else if (error instanceof KubeError && error.reason !== "Stopped") this.#failed(key, { purpose, name, isRehearsal }, error);
     };
     answer.then(() => this.#failing.delete(key), onError);
@@ -116,7 +117,7 @@ export class FailedWrites {
     const answer = answerOf(error);
     // Each new text gives a new Event, and many answers contain a port, a time or a count.
     const isSame = before !== undefined && withoutNumbers(before.answer) === withoutNumbers(answer);
-    const write = isSame ? before : { ...what, answer, since: before?.since ?? lastAt };
+    const write = isSame ? before : { ...what, answer, isPassing: isPassing(error), since: before?.since ?? lastAt };
     this.#failing.set(key, { write, lastAt, isVerdict: isVerdict(error) });
   }
 }

@@ -12,7 +12,7 @@ import { LABEL } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { Rehearsal } from "../../model/status/failed-writes.ts";
 import { REHEARSAL, ROUTING } from "../../model/timing.ts";
-import { answerOf } from "../model/api-answer.ts";
+import { refusesDryRuns } from "../model/api-answer.ts";
 import { BackgroundTask } from "../model/background-task.ts";
 import { routePatch } from "../model/route-patch.ts";
 import type { GroupOptions } from "../shared/source.ts";
@@ -25,11 +25,14 @@ export function lookUpRehearsal(
   let last: Rehearsal | undefined;
   /** when this group has its turn among all groups; undefined: it has not asked for one */
   let turnAt: number | undefined;
+  let failuresInRow = 0;
 
   function isRoutineDue({ at, masterService }: GroupFacts): boolean {
     const hasHadMaster = lastMasterOf({ masterService }) !== undefined;
-    const intervalMs = last?.refusal === undefined ? REHEARSAL.everyMs : REHEARSAL.againMs;
+    const intervalMs = failuresInRow === 0 ? REHEARSAL.everyMs : REHEARSAL.againMs;
     if (!hasHadMaster || (last !== undefined && at - last.askedAt < intervalMs)) return false;
+    // One denial may have a passing cause, and would be reported until this group's next turn.
+    if (failuresInRow === 1) return true;
     turnAt ??= at + (schedule?.rehearsals.take(at) ?? 0);
     return at >= turnAt;
   }
@@ -48,6 +51,7 @@ export function lookUpRehearsal(
       task.start(
         async () => {
           last = await answer;
+          failuresInRow = last.hasPassed ? 0 : failuresInRow + 1;
           if (isAwaited) wake();
         },
         (err) => log.debug({ err }, "the patch of a failover could not be rehearsed"),
@@ -69,15 +73,12 @@ function rehearse({ kube, group, failedWrites }: GroupOptions, facts: GroupFacts
     const patch = patchToAnotherPod(facts, service);
     return patch === undefined ? [] : [kube.mergePatch(PATH.services(group.namespace, service.name), patch, dryRun)];
   });
-  return firstRefusal(answers).then((refusal) => ({ askedAt, answeredAt: steadyNow(), ...(refusal && { refusal }) }));
+  return Promise.allSettled(answers).then((all) => ({ askedAt, answeredAt: steadyNow(), hasPassed: !all.some(hasFailed) }));
 }
 
-async function firstRefusal(answers: readonly Promise<unknown>[]): Promise<string | undefined> {
-  for (const answer of await Promise.allSettled(answers)) {
-    const error: unknown = answer.status === "rejected" ? answer.reason : undefined;
-    if (error instanceof KubeError && !isNotFound(error)) return answerOf(error);
-  }
-  return undefined;
+function hasFailed(answer: PromiseSettledResult<unknown>): boolean {
+  const error: unknown = answer.status === "rejected" ? answer.reason : undefined;
+  return error instanceof KubeError && !isNotFound(error) && !refusesDryRuns(error);
 }
 
 /** A rule may refuse only a change of the selector, so the patch names a pod that the Service does not select, if there is one. */

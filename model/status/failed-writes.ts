@@ -31,6 +31,8 @@ export interface FailedWrite {
   readonly answer: string;
   /** only a dry run has failed */
   readonly isRehearsal: boolean;
+  /** the API server is overloaded, starting or away, and has refused nothing */
+  readonly isPassing?: boolean;
   /** the first failure, by the clock of `GroupFacts.at` */
   readonly since: number;
 }
@@ -39,8 +41,8 @@ export interface FailedWrite {
 export interface Rehearsal {
   readonly askedAt: number;
   readonly answeredAt: number;
-  /** absent: the patches would pass */
-  readonly refusal?: string;
+  /** If not, `GroupFacts.failedWrites` has the answer once the failure lasts. */
+  readonly hasPassed: boolean;
 }
 
 /** A failing write, or dry run, that would move a Service to another master. */

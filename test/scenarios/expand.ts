@@ -175,11 +175,14 @@ function refusalsOf({ rehearsal, routeFailsSince }: Situation, name: string): Pi
   const askedAt = START + ms(words.text("asked") ?? "0");
   const answeredAt = START + ms(words.text("answered") ?? words.text("asked") ?? "0");
   const since = START + ms(routeFailsSince ?? "0");
+  const [isRefused, isPassing] = [words.plain.includes("refused"), words.plain.includes("throttled")];
+  const write = { purpose: "route", name, answer, since } as const;
   return {
-    ...(rehearsal !== undefined && {
-      rehearsal: { askedAt, answeredAt, ...(words.plain.includes("refused") && { refusal: answer }) },
-    }),
-    ...(routeFailsSince != null && { failedWrites: [{ purpose: "route", name, answer, isRehearsal: false, since }] }),
+    ...(rehearsal !== undefined && { rehearsal: { askedAt, answeredAt, hasPassed: words.plain.length === 0 } }),
+    failedWrites: [
+      ...(isRefused || isPassing ? [{ ...write, isRehearsal: true, isPassing }] : []),
+      ...(routeFailsSince == null ? [] : [{ ...write, isRehearsal: false }]),
+    ],
   };
 }
 

@@ -38,6 +38,17 @@ a request is answered with the refusal:
       plan: [mark service not halted clear handover]
       because: [the label team is required]
 
+a passing answer delays a request, and does not cancel it:
+  about: an overloaded or starting API server has refused nothing
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7, handover: b }
+      rehearsal: asked=0s failed-once
+      plan: []
+    - { at: 30s, rehearsal: asked=30s throttled, plan: [] }
+    - { at: 32s, rehearsal: asked=32s, plan: ["handover a to b: votes 2 epoch 8 others c told a b c"] }
+
 a deleted master serves on, and passes on its data before its grace period ends:
   about: the clients cannot follow, but the data would otherwise end with the pod
   rounds:
@@ -74,6 +85,26 @@ if the Service cannot move, the role does, once:
       plan: ["route b epoch 8 MasterRouted, cut a", "handover b to a: votes 2 epoch 9 others c told a b c"]
       because: [cannot be moved from a to b]
     - { at: 20s, when: that switchover has failed, plan: ["route b epoch 8 MasterRouted, cut a"] }
+
+the role returns again after the next crash:
+  about: b has not restarted, and wins the second failover too
+  rounds:
+    - redis: { a: replica b 1000, b: master 1000, c: replica b 1000 }
+      sentinels: { a: b 8, b: b 8, c: b 8 }
+      service: { selects: a, record: a epoch 7 }
+      routeFailsSince: 0s
+      plan: ["route b epoch 8 MasterRouted, cut a"]
+    - { at: 10s, plan: ["route b epoch 8 MasterRouted, cut a", "handover b to a: votes 2 epoch 9 others c told a b c"] }
+    - at: 11s
+      redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 9, b: a 9, c: a 9 }
+      service: { selects: a, record: a epoch 9 }
+      plan: []
+    - at: 30s
+      redis: { a: replica b 1000, b: master 1000, c: replica b 1000 }
+      sentinels: { a: b 10, b: b 10, c: b 10 }
+      plan: ["route b epoch 10 MasterRouted, cut a"]
+    - { at: 40s, plan: ["route b epoch 10 MasterRouted, cut a", "handover b to a: votes 2 epoch 11 others c told a b c"] }
 
 the role does not return to a pod without the data:
   about: the restarted server is still in its full sync

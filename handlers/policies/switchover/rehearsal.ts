@@ -13,7 +13,7 @@ import { isEnding } from "../../model/stopping.ts";
 export interface HeldBack {
   /** for the memory; it makes the lookup `rehearsal` send a dry run */
   readonly handoverWanted: WantedChange;
-  /** what the API server says; undefined: its answer has not come yet */
+  /** what the API server says; undefined: it has refused nothing for long so far */
   readonly refusal: string | undefined;
 }
 
@@ -31,8 +31,9 @@ export function heldBackByRehearsal(
   const current = rehearsal !== undefined && rehearsal.askedAt >= wanted.since ? rehearsal : undefined;
   // A webhook may let dry runs pass, so a real patch that goes on failing counts too.
   const realFailure = failingRoute(facts.failedWrites?.filter(({ isRehearsal }) => !isRehearsal));
-  const refusal = current?.refusal ?? realFailure?.answer;
-  const hasPassed = current !== undefined && refusal === undefined && facts.at - current.answeredAt < REHEARSAL.validMs;
+  const failure = realFailure ?? (current?.hasPassed === false ? failingRoute(facts.failedWrites) : undefined);
+  const refusal = failure?.isPassing === true ? undefined : failure?.answer;
+  const hasPassed = current?.hasPassed === true && failure === undefined && facts.at - current.answeredAt < REHEARSAL.validMs;
   return hasPassed ? undefined : { handoverWanted: { ...wanted, heldBackAt: facts.at }, refusal };
 }
 

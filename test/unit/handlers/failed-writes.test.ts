@@ -106,10 +106,21 @@ describe("a write that goes on failing", () => {
     ["a deleted object", route, refusal(404, "not found")],
     ["a try that another one has overtaken", route, new KubeError({ status: 0, reason: "Stopped", message: "stopped" })],
     ["an eviction that a budget holds back", create(PATH.pods("shop", "a", "eviction"), "a"), refusal(429, "budget")],
+    [
+      "a dry run that an old webhook does not support",
+      (kube) => kube.mergePatch(MASTER, ROUTE, { query: { dryRun: "All" } }),
+      refusal(400, 'admission webhook "old" does not support dry run'),
+    ],
     ["a dry run that only asks", (kube) => kube.mergePatch(MASTER, {}, { query: { dryRun: "All" } }), POLICY],
   ])("is not %s", async (_, write, error) => {
     const { send, warnings } = start();
     for (let tries = 0; tries < 10; tries += 1) await send(write, error, 1000);
+    expect(warnings()).toEqual([]);
+  });
+
+  test("is not one denial by an API server that starts", async () => {
+    const { send, warnings } = start();
+    await send(route, refusal(403, "not yet ready to handle request"), 30_000);
     expect(warnings()).toEqual([]);
   });
 
@@ -192,6 +203,24 @@ describe("the rehearsal", () => {
     const spec = { selector: { [LABEL.instance]: healthy.members[1]?.pod.instance } };
     expect(patch).toMatchObject({ body: { spec }, options: { query: { dryRun: "All" } } });
     expect(patch?.body).not.toHaveProperty("metadata.resourceVersion");
+  });
+
+  test.each([
+    [POLICY, false, 2],
+    [refusal(429, "too many requests"), false, 2],
+    [refusal(400, 'admission webhook "old" does not support dry run'), true, 1],
+  ])("%s: has passed: %s. Only the first repetition does not wait for its turn", async (error, hasPassed, tries) => {
+    const mergePatch = vi.fn(() => Promise.reject(error));
+    const turns = [0];
+    const schedule = { rehearsals: { take: () => turns.pop() ?? 600_000 } };
+    const lookUp = lookUpRehearsal({ kube: { mergePatch }, group: GROUP, schedule } as never);
+    const round = () => lookUp({ ...healthy, at: steadyNow() }, freshMemory(0));
+    for (let second = 0; second < 10; second += 1) {
+      round();
+      await vi.advanceTimersByTimeAsync(1000);
+    }
+    expect(round()).toMatchObject({ hasPassed });
+    expect(mergePatch).toHaveBeenCalledTimes(tries);
   });
 
   test("comes from the leader, once a minute with 40 groups, and in turn with more", async () => {
