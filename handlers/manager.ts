@@ -12,6 +12,7 @@ import { watchObjects } from "../kube/watch.ts";
 import { steadyNow } from "../model/clock.ts";
 import type { GroupId } from "../model/facts.ts";
 import { handlersName, LABEL } from "../model/names.ts";
+import type { Notice } from "../model/plan.ts";
 import { REASON } from "../model/reasons.ts";
 import { LEADERSHIP, LEAVING } from "../model/timing.ts";
 import type { Logger } from "../report/log.ts";
@@ -30,6 +31,7 @@ import { watchAbandoned } from "./owned/abandoned-services.ts";
 import { OldAliases } from "./owned/old-aliases.ts";
 import { Pools } from "./pool/pools.ts";
 import { type EndpointsView, usedOfSlice } from "./service/endpoints-view.ts";
+import { refusedHandlersNotice } from "./shared/refused-handlers.ts";
 import type { GroupView } from "./shared/source.ts";
 import { groupSummary } from "./status/group-summary.ts";
 import { indexes } from "./watch/indexes.ts";
@@ -74,6 +76,8 @@ export interface Handlers {
   leads(): boolean;
   /** identity of the Lease's holder as this process last saw it; undefined: none, or not known */
   leader(): string | undefined;
+  /** why this process cannot manage any group; undefined: the API server does not refuse it */
+  refusal(): Notice | undefined;
   stop(): Promise<void>;
 }
 
@@ -333,13 +337,20 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   });
   metrics.handlersRunning.set(1);
 
+  const refusal = (): Notice | undefined =>
+    electing.refusal && refusedHandlersNotice(electing.refusal, options.namespace, handlersName(handlersFor));
+  const viewOf = (group: Group): GroupView => {
+    const view = group.view();
+    return { ...view, halted: refusal() ?? view.halted };
+  };
+
   const housekeeping = setInterval(() => {
     const states = new Map<string, number>();
     const withGroups = new Set<string>();
     const podsOf = Map.groupBy([...pods.items().values()].filter(groupOf), keyOfLabels);
     const withService = new Set([...services.items().values()].map(keyOfLabels));
     for (const [key, entry] of entries) {
-      const view = entry.group.view();
+      const view = viewOf(entry.group);
       if (deletedGroups.checkAndForget(key, podsOf.get(key) ?? [], withService.has(key), steadyNow())) {
         forget(key, entry);
         continue;
@@ -355,7 +366,8 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   }, 5000);
 
   return {
-    groups: () => [...entries.values()].map(({ group }) => group.view()),
+    groups: () => [...entries.values()].map(({ group }) => viewOf(group)),
+    refusal,
     leads: leading,
     leader: () => electing.holder,
     stop: async () => {

@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "../report/log.ts";
 import type { Kube } from "./client.ts";
-import { isConflict, isNotFound } from "./error.ts";
+import { isConflict, isNotFound, KubeError } from "./error.ts";
 import { PATH } from "./paths.ts";
 import { versionOf } from "./store.ts";
 import type { Lease } from "./types.ts";
@@ -45,6 +45,8 @@ export interface Leadership {
   readonly term: number;
   /** The identity of the last known holder, whose Lease may have expired; undefined: none, or not known yet. */
   readonly holder: string | undefined;
+  /** The answer with which the API server has refused this process's writes of the Lease for REFUSED_LEASES times `leaseMs`. */
+  readonly refusal: KubeError | undefined;
   /**
    * Releases the Lease, so that the next holder need not wait until it expires. First waits for any write of the Lease
    * that is under way. The request that releases the Lease then takes at most 2 s.
@@ -64,6 +66,9 @@ export type LeaseStep = { kind: "create" } | { kind: "take" } | { kind: "renew" 
 const MAX_LEASE_MS = 60_000;
 /** `leaseTransitions` is an int32, so the count wraps to 0 here. Otherwise the API server would refuse the write. */
 const TOO_MANY_TRANSITIONS = 2 ** 31;
+
+/** An API server that has just started can refuse valid credentials for a moment. */
+const REFUSED_LEASES = 2;
 
 /** The next step of the election. Pure. */
 export function nextStep(
@@ -100,6 +105,7 @@ export function electLeader(options: LeaderOptions): Leadership {
   let heldUntil = 0;
   let expiry: NodeJS.Timeout | undefined;
   let wake = Promise.withResolvers<void>();
+  let refused: { readonly error: KubeError; readonly since: number } | undefined;
 
   /**
    * Stores the Lease as last seen.
@@ -192,18 +198,26 @@ export function electLeader(options: LeaderOptions): Leadership {
     while (!stopping.signal.aborted) {
       const step = nextStep(observed, identity, performance.now(), leaseMs, options.isEarlierProcess);
       if (step.kind === "wait") {
+        refused = undefined;
         await pause(step.ms + Math.random() * 100);
         continue;
       }
       try {
         await write(step.kind);
+        refused = undefined;
         await pause(renewMs);
       } catch (error) {
-        log.debug({ err: error, step: step.kind }, "the lease could not be written");
+        noteFailure(error, step.kind);
         if (isConflict(error) || isNotFound(error)) await lookAgain();
         await pause(renewMs / 4 + Math.random() * 100);
       }
     }
+  }
+
+  function noteFailure(error: unknown, step: string): void {
+    const isRefusal = error instanceof KubeError && (error.status === 401 || error.status === 403);
+    log[isRefusal && refused === undefined ? "warn" : "debug"]({ err: error, step }, "the lease could not be written");
+    refused = isRefusal ? { error, since: refused?.since ?? performance.now() } : undefined;
   }
 
   async function lookAgain(): Promise<void> {
@@ -227,6 +241,9 @@ export function electLeader(options: LeaderOptions): Leadership {
     },
     get holder() {
       return observed.lease?.spec?.holderIdentity || undefined;
+    },
+    get refusal() {
+      return refused !== undefined && performance.now() - refused.since >= REFUSED_LEASES * leaseMs ? refused.error : undefined;
     },
     stop: async () => {
       stopping.abort();

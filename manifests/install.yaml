@@ -623,6 +623,21 @@ spec:
         kubectl.kubernetes.io/default-container: redis-ha
     spec:
       serviceAccountName: redis-ha
+      automountServiceAccountToken: false
+      volumes:
+        - name: api-access
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 600
+              - configMap:
+                  name: kube-root-ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
       priorityClassName: redis-ha
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
@@ -654,6 +669,10 @@ spec:
               value: "131072"
             - name: MALLOC_TRIM_THRESHOLD_
               value: "131072"
+          volumeMounts:
+            - name: api-access
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
           ports:
             - name: admin
               containerPort: 8080

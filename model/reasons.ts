@@ -42,6 +42,7 @@ export const REASON = {
   HaltedServiceMissing: "HaltedServiceMissing",
   HaltedInvalidSettings: "HaltedInvalidSettings",
   HaltedTlsSuspended: "HaltedTlsSuspended",
+  HaltedHandlersRefused: "HaltedHandlersRefused",
   NamespaceOverBudget: "NamespaceOverBudget",
   RightsMissing: "RightsMissing",
   ObjectNotWritten: "ObjectNotWritten",
@@ -186,6 +187,7 @@ export const HALTED: ReadonlySet<Reason> = new Set<Reason>([
   REASON.HaltedServiceMissing,
   REASON.HaltedInvalidSettings,
   REASON.HaltedTlsSuspended,
+  REASON.HaltedHandlersRefused,
   REASON.HaltedArchiveRefused,
 ]);
 

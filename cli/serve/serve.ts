@@ -57,7 +57,9 @@ export async function serve(flags: ServeFlags, { log, metrics, kube = connect(fl
     if (draining) return "stopping";
     if (flags.webhook && !parts.certified?.keeper.ready())
       return "the webhook has no valid certificate, or its CA is not in the webhook configuration yet";
-    return flags.webhook || !flags.handlers || parts.handlers ? undefined : "the handlers have not started";
+    // The webhook must go on admitting pods, whatever happens to the handlers.
+    if (flags.webhook || !flags.handlers) return undefined;
+    return parts.handlers === undefined ? "the handlers have not started" : parts.handlers.refusal()?.message;
   };
   const groups = (): GroupView[] => parts.handlers?.groups() ?? [];
   registerGroupMetrics(metrics.registry, groups);

@@ -36,6 +36,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   AliasDeleted: "an EndpointSlice that release 0.4.0 wrote for a headless Service was deleted",
   HaltedServiceMissing: "no Service can lead clients to the master",
   HaltedInvalidSettings: "the group has no valid settings",
+  HaltedHandlersRefused: "the API server refuses the token or the rights of the handlers",
   HaltedTlsSuspended: "the handlers have suspended the TLS connections of this namespace",
   NamespaceOverBudget: "the namespace uses more than its share of the handlers",
   ObjectNotWritten: "the API server goes on refusing a write of redis-ha, or would refuse to move the master Service",

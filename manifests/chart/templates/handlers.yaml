@@ -43,6 +43,22 @@ spec:
         {{- end }}
     spec:
       serviceAccountName: redis-ha
+      # The usual token is renewed only after 48 minutes. It is invalid until then if the ServiceAccount is made again.
+      automountServiceAccountToken: false
+      volumes:
+        - name: api-access
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 600
+              - configMap:
+                  name: kube-root-ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
       priorityClassName: redis-ha
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
@@ -98,6 +114,10 @@ spec:
               value: "131072"
             - name: MALLOC_TRIM_THRESHOLD_
               value: "131072"
+          volumeMounts:
+            - name: api-access
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
           ports:
             - name: admin
               containerPort: 8080

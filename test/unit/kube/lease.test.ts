@@ -96,6 +96,23 @@ describe("electLeader", () => {
     expect(log).toEqual(["+a", "-a", "+b"]);
   });
 
+  test("a lasting 401 is a refusal until a write passes, and a 503 is none", async () => {
+    const a = elect("a", undefined, 300);
+    await until(["+a"]);
+    let [status, answers] = [503, 0];
+    api.fault = (_request, response) => {
+      answers += 1;
+      if (status !== 0) response.writeHead(status).end("{}");
+      return status !== 0;
+    };
+    await vi.waitUntil(() => answers > 30);
+    expect(a.refusal).toBeUndefined();
+    status = 401;
+    await vi.waitFor(() => expect(a.refusal?.status).toBe(401));
+    status = 0;
+    await vi.waitFor(() => expect([a.held, a.refusal]).toEqual([true, undefined]));
+  });
+
   test("after a stall of the whole process it never reports that it still leads, not even before the timers have run", async () => {
     const a = elect("a");
     await until(["+a"]);
