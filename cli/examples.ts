@@ -35,11 +35,13 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["Save the data of ten minutes ago, from the archive", "redis-ha backup cache before.rdb.gz --to 10m"],
   ],
   restore: [
+    ["Bring back the deleted carts, while writes go on", "redis-ha restore cache --to 10m --keys 'cart:*'"],
     ["Load an RDB file", "redis-ha restore cache cache.rdb"],
     ["Show what a return to ten minutes ago would do", "redis-ha restore cache --to 10m --dry-run"],
   ],
   archive: [
     ["Show which times can be restored", "redis-ha archive cache"],
+    ["Find out when the carts were deleted", "redis-ha archive cache --find 'cart:*' --since 3h"],
     ["Check every object of an archive, without a cluster", "redis-ha archive s3://backups/cache --verify"],
   ],
   dashboard: [["Serve the status page on a fixed local port", "redis-ha dashboard --port 8080 --no-open"]],

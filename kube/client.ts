@@ -5,6 +5,7 @@
  */
 
 import type { IncomingMessage } from "node:http";
+import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseJson } from "../model/limits/long-values.ts";
 import { type Access, inClusterAccess } from "./access.ts";
@@ -14,7 +15,7 @@ import { ByteBudget } from "./limits/byte-budget.ts";
 import { fewAtOnce, type Wait } from "./limits/few-at-once.ts";
 import { LARGE, largeReadsInTurns } from "./limits/large-reads.ts";
 import { DEPTH, parseList, parseObject } from "./parse.ts";
-import type { Forward } from "./port-forward.ts";
+import type { Forward, PodPort } from "./port-forward.ts";
 import { type LineStream, streamLines } from "./stream.ts";
 import { createTransport, type RawRequest, type RawResponse } from "./transport.ts";
 import type { KubeList, PatchOperation } from "./types.ts";
@@ -92,6 +93,8 @@ export interface Kube {
   open(path: string, options?: OpenOptions): Promise<IncomingMessage>;
   /** Sends a GET to a port on a pod's loopback address. */
   forward(wanted: Forward): Promise<IncomingMessage>;
+  /** Connects to such a port. */
+  tunnel(wanted: PodPort): Promise<Duplex>;
   /** Runs a command in a container, and returns its exit code. */
   exec(wanted: Exec): Promise<number>;
   /** Opens this many connections in advance. Call it regularly to keep them open. Never throws. */
@@ -254,6 +257,7 @@ export function connectKube(options: ConnectOptions = {}): Kube {
     // Imported only here, because the server never needs them.
     exec: async (wanted) => (await import("./exec.ts")).exec(await transport.endpoint(), wanted, defaultTimeoutMs),
     forward: async (wanted) => (await import("./port-forward.ts")).forward(await transport.endpoint(), wanted, defaultTimeoutMs),
+    tunnel: async (wanted) => (await import("./port-forward.ts")).tunnel(await transport.endpoint(), wanted),
     warm,
     keepWarm: () => {
       keepWarm().catch(() => undefined);

@@ -1,4 +1,4 @@
-/** Sends a GET to a port on a pod's loopback address, as a client of `kubectl port-forward` would. */
+/** Reaches a port on a pod's loopback address, as `kubectl port-forward` does. */
 import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
@@ -8,10 +8,13 @@ import { errorFromAnswer, KubeError } from "./error.ts";
 import { PATH } from "./paths.ts";
 import type { Endpoint } from "./transport.ts";
 
-export interface Forward {
+export interface PodPort {
   readonly namespace: string;
   readonly pod: string;
   readonly port: number;
+}
+
+export interface Forward extends PodPort {
   /** with its query */
   readonly path: string;
   /** also ends the answer */
@@ -26,20 +29,9 @@ const CHANNEL = { data: 0, error: 1 } as const;
  * @throws KubeError if the API server refuses, or the pod gives no answer within `timeoutMs`
  */
 export async function forward(endpoint: Endpoint, wanted: Forward, timeoutMs: number): Promise<IncomingMessage> {
-  const { namespace, pod, port, path, signal } = wanted;
-  const { tls, headers, proxy: agent, server } = endpoint;
-  const what = `port-forward to pod ${pod}`;
-  const url = new URL(server);
-  url.pathname = url.pathname.replace(/\/$/, "") + PATH.pods(namespace, pod, "portforward");
-  url.search = `ports=${port}`;
-  const socket = new WebSocket(url, ["v4.channel.k8s.io"], { ...tls, headers, agent, perMessageDeflate: false });
-  const breakOff = (why: string): Duplex =>
-    connection.destroy(new KubeError({ status: 0, reason: "ConnectionFailed", message: `${what}: ${why}` }));
-  const connection = asStream(socket, breakOff);
-  socket.on("unexpected-response", (_: unknown, answer: IncomingMessage) => {
-    text(answer).then((body) => connection.destroy(errorFromAnswer(what, answer.statusCode ?? 0, body, undefined)), breakOff);
-  });
-  const timer = setTimeout(() => breakOff(`no answer in ${timeoutMs} ms`), timeoutMs);
+  const { pod, path, signal } = wanted;
+  const connection = tunnel(endpoint, wanted);
+  const timer = setTimeout(() => connection.destroy(broken(pod, `no answer in ${timeoutMs} ms`)), timeoutMs);
   const request = get({ path, signal, headers: { host: "localhost" }, createConnection: () => connection });
   // After the headers, the answer reports each error.
   request.on("error", () => undefined);
@@ -47,21 +39,42 @@ export async function forward(endpoint: Endpoint, wanted: Forward, timeoutMs: nu
   return answer;
 }
 
-function asStream(socket: WebSocket, breakOff: (why: string) => void): Duplex {
+const broken = (pod: string, why: string): KubeError =>
+  new KubeError({ status: 0, reason: "ConnectionFailed", message: `port-forward to pod ${pod}: ${why}` });
+
+/** Load balancers close a connection that is silent for about a minute. */
+const PING_MS = 10_000;
+
+/** The stream reports a refusal of the API server, or of the port, as its error. */
+export function tunnel({ tls, headers, proxy: agent, server }: Endpoint, { namespace, pod, port }: PodPort): Duplex {
+  const url = new URL(server);
+  url.pathname = url.pathname.replace(/\/$/, "") + PATH.pods(namespace, pod, "portforward");
+  url.search = `ports=${port}`;
+  const socket = new WebSocket(url, ["v4.channel.k8s.io"], { ...tls, headers, agent, perMessageDeflate: false });
   const opened = new Promise((resolve) => socket.once("open", resolve));
   const connection = new Duplex({
+    allowHalfOpen: false,
     read: () => socket.resume(),
     write: (piece: Buffer, _, done) => opened.then(() => socket.send(Buffer.concat([Buffer.of(CHANNEL.data), piece]), done)),
   });
-  connection.on("close", () => socket.terminate());
-  socket.on("close", () => connection.push(null));
-  socket.on("error", (error: Error) => breakOff(error.message));
+  const breakOff = (why: unknown): Duplex => connection.destroy(broken(pod, why instanceof Error ? why.message : String(why)));
+  const pings = setInterval(() => opened.then(() => socket.ping()), PING_MS).unref();
+  connection.on("close", () => {
+    clearInterval(pings);
+    socket.terminate();
+  });
+  socket.on("close", () => connection.push(null)).on("error", breakOff);
+  socket.on("unexpected-response", (_: unknown, answer: IncomingMessage) => {
+    const refusal = (body: string): KubeError =>
+      errorFromAnswer(`port-forward to pod ${pod}`, answer.statusCode ?? 0, body, undefined);
+    text(answer).then((body) => connection.destroy(refusal(body)), breakOff);
+  });
   const begun = new Set<number | undefined>();
   socket.on("message", (message: Buffer) => {
     const [channel, piece] = [message[0], message.subarray(1)];
     // The first message of each channel is the number of the port.
     if (!begun.has(channel)) begun.add(channel);
-    else if (channel === CHANNEL.error) breakOff(piece.toString());
+    else if (channel === CHANNEL.error) breakOff(piece);
     else if (!connection.push(piece)) socket.pause();
   });
   return connection;

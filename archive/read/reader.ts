@@ -82,8 +82,8 @@ export class Reader {
       let end: LastWrite | undefined;
       for (const step of this.#history.chain.steps(route).reverse()) {
         let [ofStep, at]: [LastWrite?, number?] = [];
-        for await (const { last, writtenAt } of writesOf(step, readFrames(this.#store, step.piece, signal)))
-          [ofStep, at] = [last, writtenAt ?? at];
+        for await (const { last, records } of writesOf(step, readFrames(this.#store, step.piece, signal)))
+          [ofStep, at] = [last, records.findLast((one) => !isSelect(one))?.time ?? at];
         end ??= ofStep;
         if (end !== undefined && at !== undefined) return { ...end, at };
       }
@@ -121,7 +121,7 @@ export class Reader {
     }
   }
 
-  async *writes(origin: Position, target: Position, signal: AbortSignal): AsyncGenerator<Writes & { last: LastWrite }, void> {
+  async *writes(origin: Position, target: Position, signal: AbortSignal): AsyncGenerator<Released, void> {
     for (let reached = origin; ; ) {
       const route = this.#history.chain.routeFrom(reached, target);
       if (route === undefined) throw this.refusal();
@@ -176,7 +176,7 @@ async function* writesOf(step: Step, frames: Frames): AsyncGenerator<Released, v
     const final = records.at(-1);
     if (final === undefined) return [];
     const last = { at: final.time, replid: step.replid, offset: endOf(final) };
-    return [{ data: records.map(({ data }) => data), last, writtenAt: records.findLast((one) => !isSelect(one))?.time }];
+    return [{ data: records.map(({ data }) => data), last, records }];
   };
   for await (const frame of frames) {
     for (const record of recordsOf(frame)) {
@@ -189,8 +189,7 @@ async function* writesOf(step: Step, frames: Frames): AsyncGenerator<Released, v
   yield* release(held.length);
 }
 
-/** `writtenAt` is the time of the last command that changes data, if there is one. */
-type Released = Writes & { last: LastWrite; writtenAt: number | undefined };
+type Released = Writes & { last: LastWrite; records: readonly StreamRecord[] };
 
 /** A new master sends SELECT before the first message of a sentinel, although no client has written. */
 const isSelect = ({ data }: StreamRecord): boolean =>

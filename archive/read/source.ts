@@ -78,7 +78,7 @@ const endOf = ({ name, until, end }: History): HistoryEnd => ({
   offset: end?.offset ?? 0,
 });
 
-async function findHistory(
+export async function findHistory(
   store: Store,
   asker: Asker,
   { time = Infinity, history: name }: ArchiveWish,

@@ -4,6 +4,7 @@ import { cpus, loadavg } from "node:os";
 import { countOf, readOptions } from "../../scripts/options.ts";
 import { measureCatalog } from "./catalog.ts";
 import { measureOnCluster } from "./cluster.ts";
+import { measureKeys } from "./keys.ts";
 import { measureArchiver, measureRestore, measureThroughput, VERSION } from "./local.ts";
 import { measureIdle, measureStandby, measureWriting } from "./requests.ts";
 
@@ -32,6 +33,7 @@ const MEASURES: Readonly<Record<string, () => Promise<object>>> = {
     return { writing, standby };
   },
   catalog: () => measureCatalog(),
+  keys: () => measureKeys(count("rounds")),
   cluster: () => measureOnCluster(count("runs")),
 };
 

@@ -1,6 +1,7 @@
 /** `redis-ha backup GROUP|URL FILE [--to TIME]`: writes the data of a group or an archive to an RDB file. */
 import { Command } from "commander";
 import type { LastWrite } from "../../model/archive/archiver.ts";
+import { INJECTED } from "../../model/names.ts";
 import { type StoreLocation, shortLocation } from "../../model/settings/archive-settings.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { pullSecretsOf } from "../install/pull-secrets.ts";
@@ -9,17 +10,20 @@ import { bytes, colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { ANY_SOURCE, exportPod, templateFor, withExportPod } from "./export-pod.ts";
 import { findGroup, firstMember, type Group, idOf, type Member, readerOf, restorationOf } from "./group.ts";
-import { archiveWords, askArchiver, askPlan } from "./in-pod.ts";
+import { archiveWords, askArchiver, askPlan, runIn } from "./in-pod.ts";
+import { untilLoaded } from "./key-source.ts";
 import { exportLocally } from "./local-export.ts";
 import { agreeToOverwrite, interruptible, type OutputFlags, printResult, say } from "./output.ts";
 import { type RdbFile, STANDARD, saveRdb } from "./rdb-file.ts";
 import { installedImage, readWebhook } from "./send-file.ts";
 import { serverArguments, serverPath, snapshotOf } from "./snapshot.ts";
 import { GROUP_OR_URL, storeNamed } from "./store-url.ts";
+import { DATA_FOLDER, keptFiles, withServerOn } from "./temporary-server.ts";
 import { iso, type Moment, readMoment, TIME_FORMS } from "./time.ts";
 
 interface Flags extends TargetFlags, OutputFlags {
   to?: string;
+  kept?: string | true;
   server?: string;
   image?: string;
   secret?: string;
@@ -38,6 +42,7 @@ export function backupCommand(): Command {
   )
     .description("copy the data of a group, or of an archive, to an RDB file")
     .option("--to <time>", `the data as it was then, from the archive: ${TIME_FORMS}`)
+    .option("--kept [pod]", "the data in the files that a former master has kept (default: the newest)")
     .option("--server <program>", "with a URL: the local server that loads it (default: redis-server or valkey-server on PATH)")
     .option("--image <image>", "with a URL: load it in a temporary pod with this image of Redis or Valkey instead")
     .option("--secret <name>", "with --image: the Secret with the store's credentials")
@@ -69,13 +74,16 @@ async function backup(text: string, file: string, flags: Flags): Promise<number>
   }
   return await onCluster(flags, async (target) => {
     const group = await findGroup(target, text);
+    if (flags.kept !== undefined)
+      return await save(group.name, idOf(group), (signal) => fromKept(target, group, file, flags, signal));
     return await save(group.name, idOf(group), (signal) =>
       moment === undefined ? fromMember(target, group, file, signal) : fromArchive(target, group, file, moment, flags, signal),
     );
   });
 }
 
-function checkFlags({ server, image, secret, serviceAccount }: Flags, location: StoreLocation | undefined): void {
+function checkFlags({ server, image, secret, serviceAccount, kept, to }: Flags, location: StoreLocation | undefined): void {
+  if (kept !== undefined && (location ?? to) !== undefined) throw new Problem("--kept needs a group, and takes no --to");
   if (location === undefined && (server ?? image) !== undefined)
     throw new Problem("--server and --image need an archive's URL instead of a group");
   if (server !== undefined && image !== undefined) throw new Problem("give only one of --server and --image");
@@ -122,6 +130,20 @@ export function memberToCopy(group: Group): Member {
 async function fromMember(target: Target, group: Group, file: string, signal: AbortSignal): Promise<Saved> {
   const member = memberToCopy(group);
   return { ...(await saveRdb(file, snapshotOf(target, member, signal))), pod: member.name };
+}
+
+async function fromKept(target: Target, group: Group, file: string, flags: Flags, signal: AbortSignal): Promise<Saved> {
+  const files = await keptFiles(target, group, flags.kept);
+  const wanted = { group, like: firstMember(group), files, seconds: flags.timeout };
+  return await withServerOn(target, wanted, signal, async (place) => {
+    const redis = await progress(`loading ${files.name}`, untilLoaded(target, place, signal));
+    await progress("saving", redis.save()).finally(() => redis.disconnect());
+    const saved = await saveRdb(file, async (stdout) => {
+      await runIn(target, place, [INJECTED.busybox, "cat", `${DATA_FOLDER}/dump.rdb`], { stdout, signal });
+      return {};
+    });
+    return { ...saved, pod: files.pod ?? "" };
+  });
 }
 
 async function fromArchive(

@@ -9,10 +9,10 @@ import { bootSecurity } from "../../webhook/pod/security.ts";
 import { Problem } from "../exit.ts";
 import type { Target } from "../target.ts";
 import { type Group, type Member, statusOf } from "./group.ts";
-import { needs, type Place, placeOf, untilRunning } from "./in-pod.ts";
+import { lastLines, needs, type Place, placeOf, untilRunning } from "./in-pod.ts";
 import { warn } from "./output.ts";
 
-const SERVER = "server";
+export const SERVER = "server";
 /** The user of the official images. The server needs a number, because those images start as root. */
 const SERVER_USER = 999;
 /** The entrypoint is what loads an image's modules. It knows the server only by its bare name (see docker/boot/image.sh). */
@@ -96,12 +96,12 @@ export function exportPod(
   { pod: { spec }, redis, archiver, serverPath }: Template,
   serverArguments: readonly string[],
   deadlineSeconds: number,
-): object {
+): { readonly spec: { readonly containers: readonly { readonly command?: string[] }[] } } {
   const mounts = (archiver.volumeMounts ?? []).filter(({ name }) => !DROPPED_VOLUMES.includes(name));
   const { name, uid } = service?.metadata ?? {};
   const runAsUser = redis.securityContext?.runAsUser || spec?.securityContext?.runAsUser || SERVER_USER;
   const server = serverPath === undefined ? ["sh", "-c", START_SERVER, SERVER] : [serverPath];
-  return {
+  const manifest = {
     apiVersion: "v1",
     kind: "Pod",
     metadata: {
@@ -139,9 +139,10 @@ export function exportPod(
       volumes: spec?.volumes?.filter((volume) => mounts.some(({ name }) => name === volume.name)),
     },
   };
+  return manifest;
 }
 
-/** Creates the pod, runs `work` on its archiver, and always removes the pod. */
+/** Creates the pod, runs `work` on its archiver or else its server, and always removes the pod. */
 export async function withExportPod<T>(
   target: Target,
   namespace: string,
@@ -151,14 +152,16 @@ export async function withExportPod<T>(
 ): Promise<T> {
   const { kube } = target;
   const pod = await kube.create<Pod>(PATH.pods(namespace), manifest).catch(needs("create and delete pods", namespace));
-  const place = placeOf(pod, ARCHIVER.container);
+  const containers = (pod.spec?.containers ?? []).map(({ name }) => name);
+  const place = placeOf(pod, containers.includes(ARCHIVER.container) ? ARCHIVER.container : SERVER);
   const path = PATH.pods(namespace, place.pod);
   try {
-    for (const container of [SERVER, ARCHIVER.container]) await untilRunning(target, { ...place, container }, signal);
+    for (const container of new Set([SERVER, place.container])) await untilRunning(target, { ...place, container }, signal);
     return await work(place).catch(async (error: Error) => {
       const now = await kube.get<Pod>(path).catch(() => pod);
-      const reason = now.status?.reason ?? statusOf(now, SERVER)?.state?.terminated?.reason;
-      throw reason === undefined ? error : new Problem(`${error.message}\nThe temporary server has ended: ${reason}`);
+      const { reason = now.status?.reason, message = "" } = statusOf(now, SERVER)?.state?.terminated ?? {};
+      const ended = `The temporary server has ended: ${now.status?.reason ?? reason}. ${lastLines(message)}`.trim();
+      throw reason === undefined ? error : new Problem(`${error.message}\n${ended}`);
     });
   } finally {
     await kube.remove(path).catch((error: Error) => {

@@ -1,4 +1,4 @@
-/** `redis-ha restore GROUP FILE | --to TIME | --cancel`: replaces the data of a running group. */
+/** `redis-ha restore GROUP FILE | --to TIME | --cancel`: replaces the data of a running group, or some of its keys. */
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
@@ -14,16 +14,21 @@ import { colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { findGroup, type Group, idOf, readerOf, restorationOf } from "./group.ts";
 import { askPlan } from "./in-pod.ts";
-import { type AskingFlags, agreed, printResult } from "./output.ts";
+import { type AskingFlags, agreed, collect, printResult } from "./output.ts";
 import { openRdb } from "./rdb-file.ts";
 import { requestAndFollow, requireRight, withdraw } from "./request.ts";
+import { type KeyFlags, restoreKeys } from "./restore-keys.ts";
 import { filePlan, receiverOf, requireIdle, timePlan } from "./restore-plan.ts";
 import { sendFile } from "./send-file.ts";
+import { filesOfRdb, keptFiles } from "./temporary-server.ts";
 import { isMoment, iso, readMoment, TIME_FORMS } from "./time.ts";
 
 interface Flags extends TargetFlags, AskingFlags {
   to?: string;
   file?: string;
+  kept?: string | true;
+  keys?: string[];
+  replace?: boolean;
   cancel?: boolean;
   image?: string;
   timeout: number;
@@ -31,9 +36,16 @@ interface Flags extends TargetFlags, AskingFlags {
 
 export function restoreCommand(): Command {
   return withTarget(new Command("restore").argument("<group>", GROUP_FORMS).argument("[file]", "the same as --file"))
-    .description("replace the data of a group by that of an earlier time or of an RDB file; shows what will happen and asks")
+    .description("bring back some keys, or all data, from an earlier time or an RDB file; shows what will happen and asks")
     .option("--to <time>", `from the archive: ${TIME_FORMS}`)
     .option("--file <file>", "from an RDB file, also gzipped, or - for standard input; needs no archive")
+    .option(
+      "--keys <pattern>",
+      "only the matching keys that are missing now, while writes go on; as in SCAN, can be repeated",
+      collect,
+    )
+    .option("--replace", "with --keys: also overwrite the keys that exist")
+    .option("--kept [pod]", "with --keys: from the files that a former master has kept (default: the newest)")
     .option("--cancel", "stop the restore that runs")
     .option("--image <image>", "with --file in a group without an archive: the image of redis-ha (default: the installed one)")
     .option("-y, --yes", "do not ask")
@@ -45,14 +57,29 @@ export function restoreCommand(): Command {
 
 function restore(text: string, fileArgument: string | undefined, flags: Flags): Promise<number> {
   const { to, file = fileArgument, cancel } = flags;
-  if ([to, flags.file, fileArgument, cancel].filter((flag) => flag !== undefined).length !== 1)
-    throw new Problem("give one of --to TIME, --file FILE and --cancel");
+  const { keys, kept } = flags;
+  if ([to, flags.file, fileArgument, cancel, kept].filter((flag) => flag !== undefined).length !== 1)
+    throw new Problem("give one of --to TIME, --file FILE, --kept and --cancel");
+  if (keys === undefined && (kept ?? flags.replace) !== undefined) throw new Problem("--kept and --replace need --keys PATTERN");
+  if (keys !== undefined && cancel) throw new Problem("--cancel takes no --keys. ^C ends a restore of keys");
+  if (keys !== undefined) return onlyKeys(text, file, { ...flags, keys });
   if (to !== undefined) return toTime(text, to, flags);
   if (fileArgument !== undefined && isMoment(fileArgument) && !existsSync(fileArgument)) {
     const time = fileArgument.includes(" ") ? `"${fileArgument}"` : fileArgument;
     throw new Problem(`there is no file ${fileArgument}. To restore that time: redis-ha restore ${text} --to ${time}`);
   }
   return file === undefined ? onCluster(flags, (target) => cancelRestore(target, text, flags)) : fromFile(text, file, flags);
+}
+
+async function onlyKeys(text: string, path: string | undefined, flags: Flags & KeyFlags): Promise<number> {
+  const moment = flags.to === undefined ? undefined : readMoment(flags.to, Date.now());
+  const opened = path === undefined ? undefined : await progress(`checking ${path}`, openRdb(path));
+  return await onCluster(flags, async (target) => {
+    const group = await findGroup(target, text);
+    requireIdle(group, Date.now());
+    const source = moment ?? (opened === undefined ? await keptFiles(target, group, flags.kept) : filesOfRdb(opened));
+    return await restoreKeys(target, group, source, flags);
+  }).finally(opened?.close);
 }
 
 const QUESTION = "Replace the data?";

@@ -10,13 +10,15 @@ import { lastLines, placeOf } from "./in-pod.ts";
 import { runInShell } from "./pod-shell.ts";
 import type { Download } from "./rdb-file.ts";
 
-const SNAPSHOT = withBootScripts(`
+/** Runs the pod's client with all rights. */
+export const clientAsSystem = (options: string): string[] =>
+  withBootScripts(`
 ${REQUIRE_CLIENT}
 if [ -n "$HA_SYSTEM_PASSWORD" ]; then
   export REDISCLI_AUTH="$HA_SYSTEM_PASSWORD" VALKEYCLI_AUTH="$HA_SYSTEM_PASSWORD"
   set -- --user "$HA_SYSTEM_USER"
 fi
-exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" --user default "$@" --rdb -`);
+exec "$HA_CLI" $HA_CLI_TLS -h "$HA_LOCAL" -p "$HA_PORT" --user default "$@" ${options}`);
 
 const IF_NO_ROOM = `If it lacked the memory for a fork, the Event ${REASON.CopyBrokenOff} of the master Service has a command that makes room`;
 
@@ -28,7 +30,7 @@ export const snapshotOf =
       received += piece.length;
       return write(piece);
     };
-    const running = runInShell(target, placeOf(pod, redis.name), SNAPSHOT, { stdout, signal });
+    const running = runInShell(target, placeOf(pod, redis.name), clientAsSystem("--rdb -"), { stdout, signal });
     const { code, errors } = await progress(() => `copying the data of ${name}, ${bytes(received)}`, running);
     if (code !== 0) throw new Problem(`pod ${name} gave no RDB file: ${lastLines(errors)}\n${IF_NO_ROOM}`);
     const [, size] = /(?:writing|after) (\d+) bytes/.exec(errors) ?? [];

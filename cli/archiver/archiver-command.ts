@@ -28,6 +28,9 @@ export function archiverCommand(): Command {
     .option("--verify", "read and check every object", false)
     .option("--accept-loss", "give up the damaged and missing objects", false)
     .addOption(new Option("--source <annotation>", "which store").choices(["archive", "from"]).default("archive"));
+  reader("find", "print when matching keys were deleted or overwritten, as JSON")
+    .requiredOption("--pattern <glob>", "as in SCAN; can be repeated", (one: string, all: string[] = []) => [...all, one])
+    .requiredOption("--since <ms>", "in ms since 1970", milliseconds);
   reader("plan", "print what a restore would play, as JSON").addOption(time());
   reader("export", "play the archive into this pod's empty Redis, and print its RDB file")
     .addOption(time())

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { type Announced, receiveFile } from "../../archive/play/file-source.ts";
 import { expiryWarning } from "../../archive/play/target.ts";
+import { findDeletions, type Search } from "../../archive/read/find.ts";
 import { report } from "../../archive/read/report.ts";
 import { OwnRedis } from "../../archive/sidecar/own-redis.ts";
 import { loadScratch, snapshotOf } from "../../archive/sidecar/scratch.ts";
@@ -61,7 +62,12 @@ async function exportTask(settings: ArchiverSettings, flags: Moment & { loadOnly
   tell({ result: { bytes, sha256: hash.digest("hex"), last } });
 }
 
-export const TASKS = { report: reportTask, plan: planTask, receive: receiveTask, export: exportTask } as const;
+async function findTask(settings: ArchiverSettings, search: Search): Promise<void> {
+  const store = storeOf(settings, "archive");
+  print({ bursts: await findDeletions(store, search, new AbortController().signal).finally(() => store.close()) });
+}
+
+export const TASKS = { find: findTask, report: reportTask, plan: planTask, receive: receiveTask, export: exportTask } as const;
 
 /** @param flags those that archiver-command.ts declares for this task */
 export async function runTask(name: keyof typeof TASKS, flags: object): Promise<void> {

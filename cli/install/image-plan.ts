@@ -1,6 +1,7 @@
 /** The commands that build the two images, and bring them to the nodes. */
 import { join } from "node:path";
 import type { Node } from "../../kube/types.ts";
+import { lineOf } from "../../model/text/shell.ts";
 import { Problem } from "../exit.ts";
 import { VERSION } from "../version.ts";
 import { NO_REGISTRY } from "./kept-images.ts";
@@ -73,10 +74,6 @@ export function planImages(context: string, flags: ImageFlags, architecture: Nod
     notes: mayNotFitNodes ? [ARM_NOTE] : [],
   };
 }
-
-/** Unlike model/text/shell.ts, this quotes every word: the folder is the user's own, and may contain spaces. */
-export const lineOf = (words: readonly string[]): string =>
-  words.map((word) => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");
 
 export function imageScript({ images, build, push, install, notes }: ImagePlan): string[] {
   const both = `${images.server} ${images.boot}`;

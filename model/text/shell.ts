@@ -16,3 +16,7 @@ export const shell = (parts: TemplateStringsArray, ...values: readonly (string |
   String.raw({ raw: parts }, ...values.map((value) => wordOf(String(value))));
 
 const wordOf = (text: string): string => (SAFE.test(text) ? text : SAFE_IN_QUOTES.test(text) ? `'${text}'` : "INVALID");
+
+/** Joins the words of a command for a POSIX shell. Unlike `shell`, it takes any word, so it is for what the user has typed. */
+export const lineOf = (words: readonly string[]): string =>
+  words.map((word) => (/^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`)).join(" ");

@@ -3,6 +3,7 @@ import { lastAnswer } from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { KEPT_FILES } from "../../../model/servers/kept-files.ts";
+import { nameOfGroup } from "../../../model/status/verdict.ts";
 import { listed } from "../../../model/text/short.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import type { Policy } from "../policy.ts";
@@ -22,7 +23,7 @@ export const keptFiles: Policy = ({ facts }) => {
       reason: REASON.FilesKept,
       message:
         `the data files of a master that was replaced without a switchover are kept in ${KEPT_FILES.folder} in the data folder of ${listed(kept)}, ` +
-        "unless the volume needs the room. They may have writes that the group lacks (docs/recovery.md)",
+        `unless the volume needs the room. To see which of their keys the group lacks: redis-ha restore ${nameOfGroup(facts.group)} --kept --keys '*' --dry-run`,
     });
   if (dropped.length > 0)
     notices.push({
