@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { AloneLast } from "./scripts/file-order.ts";
+import { AloneLast } from "./scripts/testing/file-order.ts";
 import { PATIENT } from "./test/wait-limit.ts";
 
 /** Tests that simulate thousands of groups. They use all CPUs, so they run as a separate project. */
@@ -53,7 +53,7 @@ const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
 /**
  * `npx vitest run --project unit` runs one of these projects. `npm test -- --all` runs all except cert-manager
- * and release, in the order of scripts/test.ts.
+ * and release, in the order of scripts/testing/main.ts.
  */
 export default defineConfig({
   test: {

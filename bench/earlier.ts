@@ -1,9 +1,9 @@
 /** An earlier version of redis-ha, for the option `--before` of the benchmarks. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ROOT } from "../scripts/bundle.ts";
+import { ROOT } from "../scripts/bundle/bundle.ts";
 
 /** Returns a temporary folder with the sources of a commit. Its `dist` is built with this checkout's node_modules. */
 export function buildCommit(commit: string): string {
@@ -12,6 +12,8 @@ export function buildCommit(commit: string): string {
   execFileSync("git", ["archive", "--output", join(folder, "sources.tar"), commit], { cwd: ROOT });
   execFileSync("tar", ["-xf", "sources.tar"], { cwd: folder });
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
-  execFileSync(process.execPath, ["scripts/bundle.ts"], { cwd: folder });
+  // The bundler has no fixed path across commits. `npm run` would install that commit's packages first.
+  const { scripts } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { scripts: { bundle: string } };
+  execFileSync(process.execPath, scripts.bundle.split(" ").slice(1), { cwd: folder });
   return folder;
 }

@@ -1,10 +1,10 @@
 #!/usr/bin/env node
 /** The entry point of the server, its TLS child process, and the CLI. Dynamic imports load only the needed code. */
 
-import { TLS_ARGUMENT } from "../handlers/tls/command.ts";
+import { TLS_ARGUMENT } from "../handlers/redis/tls/command.ts";
 import { refusalOfNode } from "./node-version.ts";
 
-// No top-level await: the bundle is CommonJS (scripts/bundle.ts).
+// No top-level await: the bundle is CommonJS (scripts/bundle/bundle.ts).
 async function main(): Promise<void> {
   const refusal = refusalOfNode(process.versions.node);
   if (refusal !== undefined) {
@@ -15,7 +15,7 @@ async function main(): Promise<void> {
     process.exitCode = 3;
     return;
   }
-  if (process.argv[2] === TLS_ARGUMENT) return (await import("../handlers/tls/child/main.ts")).serveTls();
+  if (process.argv[2] === TLS_ARGUMENT) return (await import("../handlers/redis/tls/child/main.ts")).serveTls();
   const { runProgram } = await import("./program.ts");
   const commands = ["serve", "archiver", "node-agent"].includes(process.argv[2] ?? "")
     ? []

@@ -17,9 +17,9 @@ import { CAUSES } from "../model/timing.ts";
 import type { WorkloadFact, WorkloadName } from "../model/workloads/workloads.ts";
 import type { Logger } from "../report/log.ts";
 import type { Reporter } from "../report/report.ts";
-import { readWorkload } from "./lookups/workloads.ts";
-import { failedCreateMessage } from "./policies/diagnosis/stalls.ts";
-import { quoted } from "./watch/kubelet-words.ts";
+import { failedCreateMessage } from "./decide/diagnosis/stalls.ts";
+import { readWorkload } from "./observe/lookups/workloads.ts";
+import { quoted } from "./observe/watch/kubelet-words.ts";
 
 export interface FailedCreatesOptions {
   readonly kube: Kube;

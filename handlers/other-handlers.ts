@@ -9,7 +9,7 @@ import { withLabels } from "../kube/selector.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../model/names.ts";
 import type { Logger } from "../report/log.ts";
-import { hasEnded } from "./watch/pod-fact.ts";
+import { hasEnded } from "./observe/watch/pod-fact.ts";
 
 const ASK_EVERY_MS = 500;
 const HOW_TO_CONTINUE =

@@ -86,7 +86,7 @@ export interface PodFact extends ServerMemory, Reach {
   /** the pod's Redis or sentinel has run at least once; this proves that the password Secret (if any) once existed */
   readonly started: boolean;
   readonly restarts: number;
-  /** the last error message of the container that runs Redis, or Sentinel for role sentinel (handlers/watch/last-error.ts) */
+  /** the last error message of the container that runs Redis, or Sentinel for role sentinel (handlers/observe/watch/last-error.ts) */
   readonly lastError?: string;
   /** its boot script has refused a configuration that only a running group may have, and it lacks MARK.groupRuns */
   readonly wasTakenForNew?: true;
@@ -172,7 +172,7 @@ export interface RedisUp {
   readonly copyTime?: { readonly since?: number | undefined; readonly lastMs?: number | undefined };
   /** bytes of the replication stream that it has processed (replica) or written (master) */
   readonly offset: number;
-  /** of a master: no write of a client lies beyond `offset`, as long as `count` stays (handlers/observe/last-write.ts) */
+  /** of a master: no write of a client lies beyond `offset`, as long as `count` stays (handlers/observe/servers/last-write.ts) */
   readonly lastWrite?: { readonly count: string; readonly offset: number };
   readonly replid: string;
   readonly replid2: string;
@@ -204,7 +204,7 @@ export interface RedisUp {
   readonly goodReplicas?: number;
   /** it reports a pause of writes, which only Valkey 8.1 and later do */
   readonly paused?: true;
-  /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (handlers/model/stopping.ts) */
+  /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (handlers/decide/rules/stopping.ts) */
   readonly stopping?: { readonly since: number; readonly isCalledOff: boolean };
   /** undefined: the boot script did not start this server */
   readonly report: BootReport | undefined;
@@ -413,7 +413,7 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserS
   readonly leading: boolean;
   readonly settings: GroupSettings;
   readonly members: readonly MemberFact[];
-  /** the pods of lost nodes that no longer count (handlers/model/lost-pods.ts) */
+  /** the pods of lost nodes that no longer count (handlers/decide/rules/lost-pods.ts) */
   readonly lost?: readonly MemberFact[];
   /** absent: the handlers may not read nodes */
   readonly nodes?: Nodes | undefined;

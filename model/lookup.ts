@@ -1,5 +1,5 @@
 /**
- * The value of a fact that a round needs, and whose lookup has not answered yet (handlers/lookups/). A fact that the round does
+ * The value of a fact that a round needs, and whose lookup has not answered yet (handlers/observe/lookups/). A fact that the round does
  * not need is absent. So a policy can tell "there is none" from "wait for the answer".
  */
 export type Unread = "unread";

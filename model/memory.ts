@@ -44,7 +44,7 @@ export interface Memory extends CausesMemory, CopiesMemory {
   /** since when there is no confirmed master; undefined while there is one */
   readonly lostAt: number | undefined;
   /**
-   * Set only while there is no confirmed master (policies/failover/await-restart.ts).
+   * Set only while there is no confirmed master (decide/failover/await-restart.ts).
    * - "copied": a replica has the lost master's writes, or that master had no append-only file.
    * - "ahead": its append-only file may have more than any replica.
    * - "awaited": so the group waits for its restart.

@@ -63,7 +63,7 @@ export const REQUEST = {
   restore: `${PREFIX}restore`,
 } as const;
 
-/** A person writes this annotation on a pod to allow one repair of its damaged files (handlers/policies/recovery/damage.ts). */
+/** A person writes this annotation on a pod to allow one repair of its damaged files (handlers/decide/recovery/damage.ts). */
 export const REPAIR = `${PREFIX}repair`;
 
 /** Annotations that only redis-ha writes. */

@@ -6,7 +6,7 @@
  * which the API server gives to nobody else. Pure.
  */
 import { isIP } from "node:net";
-import { serviceFact } from "../handlers/service/service-fact.ts";
+import { serviceFact } from "../handlers/observe/services/service-fact.ts";
 import { type Fields, pick } from "../kube/pick.ts";
 import { keyOf, type Pod, type Service } from "../kube/types.ts";
 import type { Address, MasterRecord } from "../model/facts.ts";

@@ -2,8 +2,8 @@
  * Decides from pods which addresses the agent may act on. It reads only what a tenant cannot change on a running pod:
  * the status and the spec. A label can only exclude a pod. Pure.
  */
-import { hasEnded, hasNoSandbox, isGivenUp } from "../handlers/watch/pod-fact.ts";
-import { admittedSettings, groupOf } from "../handlers/watch/pod-spec.ts";
+import { hasEnded, hasNoSandbox, isGivenUp } from "../handlers/observe/watch/pod-fact.ts";
+import { admittedSettings, groupOf } from "../handlers/observe/watch/pod-spec.ts";
 import { type Fields, METADATA, pick } from "../kube/pick.ts";
 import type { Pod } from "../kube/types.ts";
 import type { Address } from "../model/facts.ts";

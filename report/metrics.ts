@@ -43,7 +43,7 @@ function groupMetrics(registry: Registry) {
       registers,
     }),
     /**
-     * The labels have these values (page/model/timeline-steps.ts explains the steps):
+     * The labels have these values (handlers/page/content/timeline-steps.ts explains the steps):
      * - `step`: detected, paused, equal, asked, voted, promoted, agreed, demoted, patched, endpoint, routed, cut,
      *   attached
      * - `cause`: failover, handover, recovery, bootstrap, sentinel

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { connectK8s, installFromSources } from "../../scripts/driver/k8s.ts";

@@ -1,5 +1,5 @@
 /** Writes the results as Markdown between two markers of a file. */
-import { circumstances, replaceBetween, splitTable, table } from "../../scripts/markdown.ts";
+import { circumstances, replaceBetween, splitTable, table } from "../../scripts/site/markdown.ts";
 import { quantile } from "../quantile.ts";
 import { FAULTS } from "./faults.ts";
 import { forcedText } from "./forced.ts";

@@ -5,12 +5,12 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
-import { DIST, ROOT } from "../../scripts/bundle.ts";
+import { DIST, ROOT } from "../../scripts/bundle/bundle.ts";
+import { release } from "../../scripts/bundle/for-image.ts";
 import { containerPid, load } from "../../scripts/cluster/cluster.ts";
 import { baseImages, build } from "../../scripts/cluster/images/project.ts";
 import { type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say } from "../../scripts/driver/wait.ts";
-import { release } from "../../scripts/release.ts";
 import { buildCommit } from "../earlier.ts";
 
 /** Installs the images and manifests of a commit into a cluster without redis-ha. Returns the folder of its sources. */

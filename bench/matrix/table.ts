@@ -1,6 +1,6 @@
 /** Formats the results of the fault benchmark (`npm run matrix`) as Markdown tables. */
 
-import { circumstances, replaceBetween, splitTable, table } from "../../scripts/markdown.ts";
+import { circumstances, replaceBetween, splitTable, table } from "../../scripts/site/markdown.ts";
 import { quantile } from "../quantile.ts";
 import type { MatrixFault } from "./fault.ts";
 import { CONVERGED_MS } from "./judge.ts";

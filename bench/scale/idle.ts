@@ -1,7 +1,7 @@
 /** Measures the handlers' resource use and response times while no group has a fault. */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { auditLogFiles } from "../../scripts/cluster/controlplane.ts";
 import type { Layout } from "../../scripts/cluster/layout.ts";
 import { run } from "../../scripts/cluster/process.ts";

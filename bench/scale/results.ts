@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { say } from "../../scripts/cluster/progress.ts";
-import { circumstances, table } from "../../scripts/markdown.ts";
+import { circumstances, table } from "../../scripts/site/markdown.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { quantile } from "../quantile.ts";
 

@@ -1,5 +1,5 @@
 /** One set-up of `bench:size` in its own namespace. All kinds are judged by their servers' own replies. */
-import { infoFields } from "../../handlers/observe/replies.ts";
+import { infoFields } from "../../handlers/observe/servers/replies.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";

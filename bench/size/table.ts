@@ -1,5 +1,5 @@
 /** The results of `bench:size` as two tables for each size. */
-import { circumstances, splitTable } from "../../scripts/markdown.ts";
+import { circumstances, splitTable } from "../../scripts/site/markdown.ts";
 import { median } from "../quantile.ts";
 import type { KindName } from "../throughput/setups.ts";
 import { STEPS } from "./steps.ts";

@@ -1,6 +1,6 @@
 /** Formats the results of a soak test as Markdown, and writes them between two marker comments in a file. */
 
-import { circumstances, replaceBetween, table } from "../../scripts/markdown.ts";
+import { circumstances, replaceBetween, table } from "../../scripts/site/markdown.ts";
 import { CONVERGED_MS } from "../matrix/judge.ts";
 import { quantile } from "../quantile.ts";
 import type { Episode } from "./episode.ts";

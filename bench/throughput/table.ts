@@ -1,5 +1,5 @@
 /** The results of `bench:throughput` as a table. */
-import { circumstances, table } from "../../scripts/markdown.ts";
+import { circumstances, table } from "../../scripts/site/markdown.ts";
 import { median } from "../quantile.ts";
 import type { Sample } from "./load.ts";
 import { KINDS, type KindName } from "./setups.ts";

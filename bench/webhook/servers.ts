@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parse } from "yaml";
-import { bundle, PROGRAM, ROOT } from "../../scripts/bundle.ts";
+import { bundle, PROGRAM, ROOT } from "../../scripts/bundle/bundle.ts";
 
 export interface Server {
   readonly name: string;

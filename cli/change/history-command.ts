@@ -1,7 +1,7 @@
 /** `redis-ha history GROUP` prints the recorded changes of master. `--steps` adds the steps of each change. */
 
 import { Command } from "commander";
-import { serviceFact } from "../../handlers/service/service-fact.ts";
+import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
 import { shownWord } from "../../model/status/shown-word.ts";

@@ -4,10 +4,10 @@
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
-import type { Asset } from "../../page/build.ts";
-import { pageAssets } from "../../page/server/assets.ts";
-import { PAGE_PATH } from "../../page/server/page-paths.ts";
-import { SECURITY_HEADERS } from "../../page/server/routes.ts";
+import type { Asset } from "../../handlers/page/build.ts";
+import { pageAssets } from "../../handlers/page/server/assets.ts";
+import { PAGE_PATH } from "../../handlers/page/server/page-paths.ts";
+import { SECURITY_HEADERS } from "../../handlers/page/server/routes.ts";
 import { portOf } from "../serve/listen.ts";
 import type { PodProxy } from "./dashboard-proxy.ts";
 

@@ -1,5 +1,5 @@
 /** Checks master Services of type LoadBalancer or NodePort for `redis-ha doctor`. Pure. */
-import { NO_ADDRESS, serviceFact } from "../../handlers/service/service-fact.ts";
+import { NO_ADDRESS, serviceFact } from "../../handlers/observe/services/service-fact.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL } from "../../model/names.ts";
 import { type Check, finding } from "./findings.ts";

@@ -1,6 +1,6 @@
 /** The checks that `redis-ha doctor` runs on the groups. Each check turns facts into findings. Pure. */
 
-import { findUninjected } from "../../handlers/watch/uninjected.ts";
+import { findUninjected } from "../../handlers/observe/watch/uninjected.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { nextStep } from "../../model/advice/next-step.ts";

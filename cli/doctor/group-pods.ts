@@ -2,8 +2,8 @@
  * Sorts pods into their groups, and skips pods that have ended or are being deleted. Pure.
  */
 
-import { podFact } from "../../handlers/watch/pod-fact.ts";
-import { settingsPod } from "../../handlers/watch/valid-settings.ts";
+import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
+import { settingsPod } from "../../handlers/observe/watch/valid-settings.ts";
 import type { Container, Pod } from "../../kube/types.ts";
 import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import { readOnce } from "../../model/derived.ts";

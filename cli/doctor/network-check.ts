@@ -2,7 +2,7 @@
  * Doctor's check for NetworkPolicies that block traffic from redis-ha to the pods of a group, or between these pods.
  * Each finding suggests a NetworkPolicy that allows the traffic. Pure.
  */
-import { handlersPeers } from "../../handlers/owned/network-policy.ts";
+import { handlersPeers } from "../../handlers/decide/objects/network-policy.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ARCHIVER_PORT } from "../../model/archive/archiver.ts";

@@ -1,8 +1,8 @@
 /** These checks of `redis-ha doctor` find user-created Services that can send clients to replicas. Pure. */
 
-import { keepsAllPods } from "../../handlers/owned/existing-service.ts";
-import { followsMaster } from "../../handlers/service/service-fact.ts";
-import { isOfUser, userServices } from "../../handlers/service/user-service.ts";
+import { keepsAllPods } from "../../handlers/act/objects/existing-service.ts";
+import { followsMaster } from "../../handlers/observe/services/service-fact.ts";
+import { isOfUser, userServices } from "../../handlers/observe/services/user-service.ts";
 import { selects } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { headlessNames } from "../../model/adoption/services.ts";

@@ -1,6 +1,6 @@
 /** Finds the TLS Secrets that the pods of groups refer to, and checks their certificates for `redis-ha doctor`. */
 import { inspectGroupCertificate } from "../../certs/group-certificate.ts";
-import { podFact } from "../../handlers/watch/pod-fact.ts";
+import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Secret } from "../../kube/types.ts";

@@ -1,10 +1,10 @@
 /** Foresees what an adoption does to the Services of the files, by the rules of the handlers. Pure. */
 
-import { listsPort, selectsWorkload } from "../../handlers/owned/master-service.ts";
-import { servesThrough } from "../../handlers/owned/other-pods.ts";
-import { leftOutMessage } from "../../handlers/policies/adoption/left-out-services.ts";
-import { SELECTS_OTHERS } from "../../handlers/policies/services/wanted.ts";
-import { userService } from "../../handlers/service/user-service.ts";
+import { leftOutMessage } from "../../handlers/decide/adoption/left-out-services.ts";
+import { SELECTS_OTHERS } from "../../handlers/decide/services/wanted.ts";
+import { listsPort, selectsWorkload } from "../../handlers/observe/services/master-service.ts";
+import { servesThrough } from "../../handlers/observe/services/other-pods.ts";
+import { userService } from "../../handlers/observe/services/user-service.ts";
 import { type Labels, selects } from "../../kube/selector.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { type NamedWorkload, plainNamesOf } from "../../model/adoption/pod-hostname.ts";

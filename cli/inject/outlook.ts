@@ -1,6 +1,6 @@
 /** What `explain` can foresee about a group from the other objects of the files, and what it cannot. */
 
-import { podFact } from "../../handlers/watch/pod-fact.ts";
+import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { withHelp } from "../../model/status/causes.ts";

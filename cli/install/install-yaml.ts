@@ -1,5 +1,5 @@
 /**
- * Reads the manifests to install. In the bundle, scripts/bundle.ts replaces this module with a module that contains the
+ * Reads the manifests to install. In the bundle, scripts/bundle/bundle.ts replaces this module with a module that contains the
  * text of the files.
  */
 import { readFileSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
  * The port of the webhook, and whether its pods use the network of their nodes. Some hosted control planes reach a
- * webhook only on certain ports, or only at the address of a node (docs/production.md). scripts/chart.ts makes the same
+ * webhook only on certain ports, or only at the address of a node (docs/production.md). scripts/manifests/chart.ts makes the same
  * changes in the chart. Pure.
  */
 import type { Deployment, KubeObject, PatchOperation } from "../../kube/types.ts";

@@ -5,10 +5,10 @@
 
 import type { IncomingHttpHeaders } from "node:http";
 import fastify, { type FastifyInstance } from "fastify";
+import { servePage } from "../../handlers/page/server/routes.ts";
+import { type PageSource, REUSE_FACTOR } from "../../handlers/page/server/server-sent-events.ts";
 import { groupStatus } from "../../handlers/status/group-status.ts";
 import { STATUS_VERSION, type StatusAnswer } from "../../model/status/status.ts";
-import { servePage } from "../../page/server/routes.ts";
-import { type PageSource, REUSE_FACTOR } from "../../page/server/server-sent-events.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import { connectionLimit, limitConnections } from "../../webhook/http/connections.ts";
 import { gateRequests } from "../../webhook/http/gate.ts";

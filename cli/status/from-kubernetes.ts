@@ -2,11 +2,11 @@
  * Builds a group's status from Kubernetes objects when the handlers provide no status. The result shows the last
  * recorded state, which may be out of date. Pure.
  */
-import { withTakenService } from "../../handlers/owned/existing-service.ts";
-import { masterServiceNames } from "../../handlers/owned/master-service.ts";
-import { serviceFact } from "../../handlers/service/service-fact.ts";
-import { podFact } from "../../handlers/watch/pod-fact.ts";
-import { settingsPod } from "../../handlers/watch/valid-settings.ts";
+import { withTakenService } from "../../handlers/act/objects/existing-service.ts";
+import { masterServiceNames } from "../../handlers/observe/services/master-service.ts";
+import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
+import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
+import { settingsPod } from "../../handlers/observe/watch/valid-settings.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK } from "../../model/names.ts";
 import { kubeletStatus, remarksOf } from "../../model/status/pod-remarks.ts";

@@ -1,6 +1,6 @@
 /** Reads the status of groups: from the handlers, or from Kubernetes if the handlers have no status. */
 
-import { userServices } from "../../handlers/service/user-service.ts";
+import { userServices } from "../../handlers/observe/services/user-service.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";

@@ -3,8 +3,8 @@
  * the same verdict, but no offsets, keys or other figures of the servers.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { serviceFact } from "../../handlers/service/service-fact.ts";
-import { podFact } from "../../handlers/watch/pod-fact.ts";
+import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
+import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Lease } from "../../kube/types.ts";
 import { parseJson } from "../../model/limits/long-values.ts";

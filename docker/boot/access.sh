@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # draft, major, value and named come from server.sh, config.sh and lib.sh
 # Finds the restrictions in the user's configuration that a group cannot keep. A new group refuses them. A group that
-# runs already starts, and the handlers report the wider access (handlers/policies/users/wider-access.ts).
+# runs already starts, and the handlers report the wider access (handlers/decide/users/wider-access.ts).
 
 # The exit code after which the handlers tell the pod whether its group runs.
 HA_ONLY_IF_RUNNING=78

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # set by data.sh and server.sh
 # Skips the load of data that a full copy would replace (docs/design/recovery.md, "A deferred load"). The server starts
 # empty, and its files stay. If the group loses its master before the copy is complete, the server ends, and the next
-# start loads them. The handlers choose no master until then (handlers/model/deferred-load.ts).
+# start loads them. The handlers choose no master until then (handlers/decide/rules/deferred-load.ts).
 
 # Smaller files load in less time than that restart would take.
 DEFER_FROM_BYTES=10000000
@@ -12,7 +12,7 @@ SUCCESSOR_WAIT_S=4
 ELECTION_WAIT_S=30
 # How long the files stay hidden if the server does not answer.
 FIRST_ANSWER_WAIT_S=30
-# The handlers know this text (RESTARTS_TO_LOAD in handlers/model/deferred-load.ts).
+# The handlers know this text (RESTARTS_TO_LOAD in handlers/decide/rules/deferred-load.ts).
 RESTARTS_TO_LOAD='restarting to load the data files'
 
 # field NAME: prints a field of the INFO reply in `info`.

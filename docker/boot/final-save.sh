@@ -5,7 +5,7 @@
 
 # A pod may not ask the API server which pods end, so each hook says it in a setting of its server. This setting has no
 # effect without Redis Cluster, the handlers never copy it, and it ends with the process. The handlers read it too
-# (handlers/model/stopping.ts).
+# (handlers/decide/rules/stopping.ts).
 ENDING_MARK=cluster-announce-bus-port
 # The pod's preStop hook runs.
 MARK_ENDING=1

@@ -9,7 +9,7 @@ pause_ms=10000
 
 own() { cli 1 "$HA_LOCAL" "$HA_PORT" "$@"; }
 
-# Makes writes wait without a time limit, and without the error NOREPLICAS when the replicas leave (handlers/model/hold.ts).
+# Makes writes wait without a time limit, and without the error NOREPLICAS when the replicas leave (handlers/decide/rules/hold.ts).
 # The setting turns a protection off, so a short pause precedes it. It also shows the hold, so the long pause follows it.
 hold() {
   pause_writes $pause_ms || return 1
@@ -44,7 +44,7 @@ good_replicas() {
 }
 
 # why_pause_stays IS_OWNER ROLE SENTINELS MAY_HAVE_SUCCESSOR: reads the lines of ask_sentinel, and prints why the pause
-# must stay, or nothing. SENTINELS counts the silent ones too. The rules are those of whyPauseStays in handlers/model/hold.ts.
+# must stay, or nothing. SENTINELS counts the silent ones too. The rules are those of whyPauseStays in handlers/decide/rules/hold.ts.
 why_pause_stays() {
   awk -v is_owner="$1" -v role="$2" -v all="$3" -v successor="$4" -v self="$HA_POD_IP $HA_PORT" '
     BEGIN { own = other = -1 }

@@ -89,7 +89,7 @@ END
 }
 
 # Plans the repair of damaged files. Sets `repair` to one of these words, `request` to the value of the
-# annotation that allows this repair and no other, and `damage` to the message that handlers/policies/recovery/damage.ts reads.
+# annotation that allows this repair and no other, and `damage` to the message that handlers/decide/recovery/damage.ts reads.
 #   cut: the append-only file ends before its damage
 #   rdb, aof: the older file of this kind replaces the damaged one
 #   empty: nothing can be loaded

@@ -382,7 +382,7 @@ as_disconnected_replica() {
   fi
 }
 
-# The handlers set replica-priority to 0 while they wait for a restarting master (handlers/policies/failover/await-restart.ts).
+# The handlers set replica-priority to 0 while they wait for a restarting master (handlers/decide/failover/await-restart.ts).
 # That must not outlive them, or Sentinel could promote nobody. The guard has its own reasons for that value.
 restore_priority() {
   [ "$restored" = yes ] && [ "$priority" != 0 ] && [ "$(own_setting replica-priority)" = 0 ] || return 0
@@ -430,7 +430,7 @@ protect_writes() {
   fi
 }
 
-# The handlers raise min-replicas-max-lag while the replicas are blocked (handlers/policies/replication/busy-replicas.ts). That must
+# The handlers raise min-replicas-max-lag while the replicas are blocked (handlers/decide/replication/busy-replicas.ts). That must
 # not outlive them.
 restore_max_lag() {
   is_protected=no

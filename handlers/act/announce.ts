@@ -4,7 +4,7 @@ import { livingSentinels, nameAt, ownRedis, sameAddress } from "../../model/memb
 import type { PromoteAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { FAILOVER, SENTINELS } from "../../model/timing.ts";
-import { wantedSettings } from "../model/sentinel-settings.ts";
+import { wantedSettings } from "../decide/rules/sentinel-settings.ts";
 import { type Announced, announceByFailover } from "./announce-by-failover.ts";
 import { type ActContext, NOT_LEADING, sentinelLink } from "./context.ts";
 import { makeAgree } from "./hello.ts";

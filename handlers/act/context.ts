@@ -4,9 +4,9 @@ import type { Service } from "../../kube/types.ts";
 import type { Address, GroupFacts, GroupId, MemberFact } from "../../model/facts.ts";
 import type { Reason } from "../../model/reasons.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
-import type { GroupLinks } from "../observe/group-links.ts";
+import type { GroupLinks } from "../observe/servers/group-links.ts";
+import type { Endpoints } from "../observe/services/endpoints-view.ts";
 import type { Link } from "../redis/link.ts";
-import type { Endpoints } from "../service/endpoints-view.ts";
 
 /** The group's passwords, which a plan names only by their hashes (secrets/passwords.ts). */
 export interface Passwords {

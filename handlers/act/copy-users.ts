@@ -17,9 +17,9 @@ import {
   type UserRules,
   userChanges,
 } from "../../model/users/acl-users.ts";
-import { isManagedUser } from "../model/managed-users.ts";
-import { isRefusal } from "../observe/refusal.ts";
-import { ALL_USERS, readUsers } from "../observe/users-reader.ts";
+import { isManagedUser } from "../decide/rules/managed-users.ts";
+import { isRefusal } from "../observe/servers/refusal.ts";
+import { ALL_USERS, readUsers } from "../observe/servers/users-reader.ts";
 import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, failed, refused, type Server, serverOf } from "./context.ts";
 

@@ -1,8 +1,8 @@
-/** Closes connections to a replica (policies/routing/stray-clients.ts). */
+/** Closes connections to a replica (decide/routing/stray-clients.ts). */
 import type { MemberFact } from "../../model/facts.ts";
 import type { DisconnectAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { connectionsAfter } from "../observe/client-list.ts";
+import { connectionsAfter } from "../observe/servers/client-list.ts";
 import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, redisLink, refused } from "./context.ts";
 import { killClients } from "./cut.ts";

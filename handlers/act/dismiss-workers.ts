@@ -1,4 +1,4 @@
-/** Makes job workers stop taking jobs before a pause of writes (policies/switchover/workers.ts). */
+/** Makes job workers stop taking jobs before a pause of writes (decide/switchover/workers.ts). */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DismissWorkersAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";

@@ -5,7 +5,7 @@ import { ownRedis } from "../../model/members.ts";
 import type { FenceAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { isHeld } from "../model/hold.ts";
+import { isHeld } from "../decide/rules/hold.ts";
 import { type ActContext, type ActResult, DONE, failed, knownAddressOf, NOT_LEADING, redisLink, refused } from "./context.ts";
 import { cutLate, cutUnlessMaster, untilRouted } from "./cut.ts";
 import { demote, isDemoted } from "./demote.ts";

@@ -10,8 +10,8 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { followsMaster, serviceFact } from "../service/service-fact.ts";
-import { disownGivenBack } from "../service/spec-ownership.ts";
+import { followsMaster, serviceFact } from "../observe/services/service-fact.ts";
+import { disownGivenBack } from "../observe/services/spec-ownership.ts";
 import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
 
 /** The step of the linear backoff between retries, in ms. */
@@ -57,7 +57,7 @@ export async function giveBack(
   }
 }
 
-/** Gives back the user's Services that only followed the master Service. owned/abandoned-services.ts is the fallback. */
+/** Gives back the user's Services that only followed the master Service. abandoned-services.ts is the fallback. */
 async function giveFollowersBack(kube: Kube, { namespace, cluster }: GroupId): Promise<void> {
   for (const service of await listTrimmed(
     kube,

@@ -6,7 +6,7 @@
 import type { Address } from "../../model/facts.ts";
 import { CONNECTION } from "../../model/timing.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
-import { redisFact } from "../observe/replies.ts";
+import { redisFact } from "../observe/servers/replies.ts";
 import { Link, type LinkOptions } from "../redis/link.ts";
 import { Pause } from "./pause.ts";
 

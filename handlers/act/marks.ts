@@ -11,8 +11,8 @@ import type { ClaimAction, MarkPodAction, MarkServiceAction, RecordClaimsAction,
 import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
 import type { RecordTuningAction } from "../../model/servers/full-sync-actions.ts";
 import { joinedClaimsText } from "../../model/volumes/joined-claims.ts";
-import { masterRecordOf } from "../model/route-patch.ts";
-import { haltText } from "../service/service-fact.ts";
+import { masterRecordOf } from "../decide/rules/route-patch.ts";
+import { haltText } from "../observe/services/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
 
 /** Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. */
@@ -122,7 +122,7 @@ export async function restoreRecord(context: ActContext, { pod, address, epoch }
 
 /**
  * Returns the record of a master whose pod is gone. The pod name is a placeholder, because `asRecord`
- * (service/service-fact.ts) ignores a record without a name.
+ * (observe/services/service-fact.ts) ignores a record without a name.
  */
 export function recordOfAddress(ip: string, epoch: number, since: string): MasterRecord {
   return { pod: "unknown", uid: "", instance: "", ip, epoch, since, reason: REASON.RecordRestored };

@@ -1,11 +1,11 @@
-/** Pauses and holds the writes of a server. Only this file ends a pause, by the rules of handlers/model/hold.ts. */
+/** Pauses and holds the writes of a server. Only this file ends a pause, by the rules of handlers/decide/rules/hold.ts. */
 import type { Address, MemberFact, PauseState } from "../../model/facts.ts";
 import { livingSentinels, sameAddress } from "../../model/members.ts";
 import type { PauseAction, UnpauseAction } from "../../model/plan.ts";
 import { FAILOVER, LEADERSHIP, TRANSFER } from "../../model/timing.ts";
-import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../model/hold.ts";
-import { isEnding, STOP_MARK, STOP_PARAMETER } from "../model/stopping.ts";
-import { flatFields, isMasterRole } from "../observe/replies.ts";
+import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../decide/rules/hold.ts";
+import { isEnding, STOP_MARK, STOP_PARAMETER } from "../decide/rules/stopping.ts";
+import { flatFields, isMasterRole } from "../observe/servers/replies.ts";
 import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
 import {

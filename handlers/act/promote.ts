@@ -10,7 +10,7 @@ import { hasResigned, majorityOf, memberAt, nameAt, ownRedis, type RedisMember }
 import type { PromoteAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
-import { isMasterRole, redisFact } from "../observe/replies.ts";
+import { isMasterRole, redisFact } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 import { announceByCommands, announceMaster, announceRecoveredMaster, remonitor } from "./announce.ts";
 import {

@@ -4,7 +4,7 @@ import type { Address } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { AttachAction, ConfigureRedisAction, DemoteUnusedAction, ResumeAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { isMasterRole } from "../observe/replies.ts";
+import { isMasterRole } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 import {
   type ActContext,

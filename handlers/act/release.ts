@@ -6,7 +6,7 @@ import type { ReleaseAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import { isSibling, originalOf } from "../../model/volumes/pool.ts";
-import { recordReturn } from "../pool/claims.ts";
+import { recordReturn } from "./claims/claims.ts";
 import { type ActContext, type ActResult, DONE, refused, serverOf } from "./context.ts";
 import { copyLateUsers } from "./copy-users.ts";
 import { giveBack } from "./give-back.ts";

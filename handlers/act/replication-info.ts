@@ -3,8 +3,8 @@
  * memory budget counts it and an action may keep it during a long wait.
  */
 import { copyOf } from "../../model/text/short.ts";
-import { writeCountOf } from "../observe/last-write.ts";
-import { infoFields } from "../observe/replies.ts";
+import { writeCountOf } from "../observe/servers/last-write.ts";
+import { infoFields } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 
 const FIELDS = [
@@ -40,7 +40,7 @@ export async function connectedClients(link: Link): Promise<number | undefined> 
   return info instanceof Error ? undefined : Number(infoFields(info, /(?!connected_clients:)/y).get("connected_clients"));
 }
 
-/** Returns the text that changes with each write (observe/last-write.ts), or undefined if the command fails. */
+/** Returns the text that changes with each write (observe/servers/last-write.ts), or undefined if the command fails. */
 export async function readWriteCount(link: Link, withinMs: number): Promise<string | undefined> {
   const [info] = await link.all([["INFO", "persistence"]], withinMs);
   return info instanceof Error ? undefined : writeCountOf(infoFields(info, /(?!rdb_)/y));

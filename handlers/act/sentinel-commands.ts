@@ -17,8 +17,8 @@ import type {
 } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { SENTINELS } from "../../model/timing.ts";
-import { mayBeReset } from "../model/sentinel-settings.ts";
-import { flatFields } from "../observe/replies.ts";
+import { mayBeReset } from "../decide/rules/sentinel-settings.ts";
+import { flatFields } from "../observe/servers/replies.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, sentinelLink } from "./context.ts";
 import { askSentinel, introduce, sayHello } from "./hello.ts";
 import { askVote } from "./votes.ts";

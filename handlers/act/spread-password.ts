@@ -1,7 +1,7 @@
-/** Gives all servers and sentinels the password that a client has set on one (policies/users/run-time-password.ts). */
+/** Gives all servers and sentinels the password that a client has set on one (decide/users/run-time-password.ts). */
 import type { PodFact } from "../../model/facts.ts";
-import type { SetPassword } from "../observe/logins-run-time.ts";
-import { flatFields } from "../observe/replies.ts";
+import type { SetPassword } from "../observe/servers/logins-run-time.ts";
+import { flatFields } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
 import { type ActContext, type ActResult, DONE, messageOf, refused } from "./context.ts";

@@ -7,7 +7,7 @@ import { sameAddress } from "../../model/members.ts";
 import { TLS_REPLICATION } from "../../model/names.ts";
 import type { CopyAction } from "../../model/plan.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import { flatFields } from "../observe/replies.ts";
+import { flatFields } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, type Server } from "./context.ts";
 import { untilEqual } from "./offsets.ts";
@@ -35,7 +35,7 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
     // restores the setting.
     if (member?.settings.users !== undefined) await link.call(["CONFIG", "SET", "masteruser", ""]);
     await link.call(["CONFIG", "SET", "masterauth", withoutPassword ? "" : (context.links.password ?? "")]);
-    // The source decides about TLS. `configure` (policies/replication/attach.ts) turns it on again when the group has a master.
+    // The source decides about TLS. `configure` (decide/replication/attach.ts) turns it on again when the group has a master.
     const plain = outsiderAt(context, member === undefined ? action.to : action.from);
     if (member?.settings.tlsSecret !== undefined || plain?.hasTls === true)
       await link.call(["CONFIG", "SET", TLS_REPLICATION, plain?.hasTls === true ? "yes" : "no"]);

@@ -12,10 +12,10 @@ import { FAILED_WRITES, FAILOVER, TRANSFER } from "../../model/timing.ts";
 import { ACTIONS, act } from "../act/actions.ts";
 import { type ActContext, type ActResult, messageOf, type Passwords } from "../act/context.ts";
 import { keepTimeline } from "../act/keep-timeline.ts";
-import type { GroupLinks } from "../observe/group-links.ts";
-import { nextTryAfterMs } from "../policies/failover/attempts.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { nextTryAfterMs } from "../decide/failover/attempts.ts";
+import type { GroupLinks } from "../observe/servers/group-links.ts";
+import type { GroupOptions } from "../observe/source.ts";
 
 export interface CarriedOut {
   /** the actions changed the facts: start another round at once */

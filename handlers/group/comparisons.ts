@@ -1,4 +1,4 @@
-/** Reads the two servers of an adoption or a release, and their pods, and has them compared (policies/adoption/compare-servers.ts). */
+/** Reads the two servers of an adoption or a release, and their pods, and has them compared (decide/adoption/compare-servers.ts). */
 
 import { pagesOf } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -8,15 +8,15 @@ import type { GroupFacts } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import type { ComparedServer } from "../../model/plan.ts";
 import { messageOf } from "../act/context.ts";
-import { isManagedUser } from "../model/managed-users.ts";
-import { attemptsAt } from "../observe/carry-attempts.ts";
-import type { GroupLinks } from "../observe/group-links.ts";
-import { readProfile } from "../observe/server-profile.ts";
-import { compareServers } from "../policies/adoption/compare-servers.ts";
-import { type CopyPair, copyPair } from "../policies/adoption/server-pair.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
-import { serverStart } from "../watch/server-start.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { compareServers } from "../decide/adoption/compare-servers.ts";
+import { type CopyPair, copyPair } from "../decide/adoption/server-pair.ts";
+import { isManagedUser } from "../decide/rules/managed-users.ts";
+import { attemptsAt } from "../observe/servers/carry-attempts.ts";
+import type { GroupLinks } from "../observe/servers/group-links.ts";
+import { readProfile } from "../observe/servers/server-profile.ts";
+import type { GroupOptions } from "../observe/source.ts";
+import { serverStart } from "../observe/watch/server-start.ts";
 
 /** How long a round waits for the API server. A release cannot wait longer, because its old pod is being deleted. */
 const PODS_MS = 2000;

@@ -5,8 +5,8 @@ import type { Service } from "../../kube/types.ts";
 import { steadyNow } from "../../model/clock.ts";
 import { CONDITION, conditionsOf } from "../../model/status/conditions.ts";
 import { STATUS } from "../../model/timing.ts";
-import { BackgroundTask } from "../model/background-task.ts";
-import type { GroupOptions, GroupView } from "../shared/source.ts";
+import { BackgroundTask } from "../limits/background-task.ts";
+import type { GroupOptions, GroupView } from "../observe/source.ts";
 import { groupStatus } from "../status/group-status.ts";
 
 type Options = Pick<GroupOptions, "kube" | "group" | "source" | "output">;

@@ -5,7 +5,7 @@ import { REASON, type Reason } from "../../model/reasons.ts";
 import { withHelp } from "../../model/status/causes.ts";
 import type { FailedWrite, WritePurpose } from "../../model/status/failed-writes.ts";
 import { listed } from "../../model/text/short.ts";
-import { type Installation, missingRightIn } from "../shared/missing-rights.ts";
+import { type Installation, missingRightIn } from "../act/missing-rights.ts";
 
 interface Meaning {
   /** completes "redis-ha cannot", before the names of the objects */

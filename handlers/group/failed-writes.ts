@@ -8,8 +8,8 @@ import { steadyNow } from "../../model/clock.ts";
 import { MARK } from "../../model/names.ts";
 import type { FailedWrite, WritePurpose } from "../../model/status/failed-writes.ts";
 import { FAILED_WRITES } from "../../model/timing.ts";
-import { answerOf, isPassing, isVerdict, refusesDryRuns } from "../model/api-answer.ts";
-import { isFailedBinding } from "../owned/own-bindings.ts";
+import { isFailedBinding } from "../act/objects/own-bindings.ts";
+import { answerOf, isPassing, isVerdict, refusesDryRuns } from "../decide/rules/api-answer.ts";
 
 type Write = Pick<KubeRequest, "method" | "path" | "body" | "query">;
 

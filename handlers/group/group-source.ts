@@ -19,24 +19,24 @@ import { budgetName, MARK, networkPolicyName, sentinelBudgetName } from "../../m
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { unpackTimelines } from "../../model/status/timeline.ts";
 import { type Logger, logFault } from "../../report/log.ts";
-import { budgetFacts } from "../owned/budget-facts.ts";
-import { isSecondName, withTakenService } from "../owned/existing-service.ts";
-import { masterServiceNames } from "../owned/master-service.ts";
-import { networkPolicyFacts } from "../owned/network-policy.ts";
-import { MAX_FORMER } from "../owned/service-repairs.ts";
-import { askSlices, EndpointsView } from "../service/endpoints-view.ts";
-import { isOwn, serviceFact } from "../service/service-fact.ts";
-import type { GroupSource } from "../shared/source.ts";
-import { addressState } from "../watch/address-state.ts";
-import { claimsLike } from "../watch/claims.ts";
-import type { Indexes } from "../watch/indexes.ts";
-import { type NodeFacts, withNode } from "../watch/nodes.ts";
-import { podFact } from "../watch/pod-fact.ts";
-import type { ProxyWatch } from "../watch/proxy-watch.ts";
-import { rivalsOf } from "../watch/rivals.ts";
-import type { SelectingServices } from "../watch/selecting-services.ts";
-import { settingsPod, withLastValid, withOptionalPassword } from "../watch/valid-settings.ts";
-import { podRef, type WorkloadRefs } from "../watch/workload-refs.ts";
+import { isSecondName, withTakenService } from "../act/objects/existing-service.ts";
+import { MAX_FORMER } from "../act/objects/service-repairs.ts";
+import { networkPolicyFacts } from "../decide/objects/network-policy.ts";
+import { askSlices, EndpointsView } from "../observe/services/endpoints-view.ts";
+import { masterServiceNames } from "../observe/services/master-service.ts";
+import { isOwn, serviceFact } from "../observe/services/service-fact.ts";
+import type { GroupSource } from "../observe/source.ts";
+import { addressState } from "../observe/watch/address-state.ts";
+import { budgetFacts } from "../observe/watch/budget-facts.ts";
+import { claimsLike } from "../observe/watch/claims.ts";
+import type { Indexes } from "../observe/watch/indexes.ts";
+import { type NodeFacts, withNode } from "../observe/watch/nodes.ts";
+import { podFact } from "../observe/watch/pod-fact.ts";
+import type { ProxyWatch } from "../observe/watch/proxy-watch.ts";
+import { rivalsOf } from "../observe/watch/rivals.ts";
+import type { SelectingServices } from "../observe/watch/selecting-services.ts";
+import { settingsPod, withLastValid, withOptionalPassword } from "../observe/watch/valid-settings.ts";
+import { podRef, type WorkloadRefs } from "../observe/watch/workload-refs.ts";
 
 /** The watches and caches that all groups share. */
 export interface Watches {
@@ -106,7 +106,7 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
   let askingEndpoints = false;
   const annotated = memoizeByVersion(podsVersion, (): GroupSettings => {
     const newest = settingsPod(facts());
-    // Use the group name from the pod's spec (`groupOf` in watch/pod-spec.ts). Ignore the name in the annotation,
+    // Use the group name from the pod's spec (`groupOf` in observe/watch/pod-spec.ts). Ignore the name in the annotation,
     // because users can change an annotation on a running pod.
     if (newest !== undefined) lastSettings = { ...withOptionalPassword(newest.settings, facts()), cluster };
     if (lastSettings === undefined) throw new Error(`group ${namespace}/${cluster} has no pod`);

@@ -7,9 +7,9 @@ import type { Service } from "../../kube/types.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { REQUEST, replicasServiceName, sentinelServiceName } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { serviceFact } from "../service/service-fact.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { serviceFact } from "../observe/services/service-fact.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { requestsOn } from "./refused-requests.ts";
 
 const hasRequest = ({ metadata }: Service): boolean =>

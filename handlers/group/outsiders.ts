@@ -7,14 +7,14 @@ import type { GroupFacts, MasterRecord, MemberFact, PodFact } from "../../model/
 import { redisMembers } from "../../model/members.ts";
 import { isClaim } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
-import type { GroupLinks } from "../observe/group-links.ts";
-import { mayBeOutside, outsiderCouldWin } from "../policies/adoption/adopt.ts";
-import { isHaltedForData } from "../policies/recovery/outage.ts";
-import { haveAllRestarted } from "../policies/recovery/replaced-claims.ts";
-import { mayHaveStartedOver } from "../policies/recovery/start-over.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
-import type { OutsiderPods } from "../watch/workload-refs.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { mayBeOutside, outsiderCouldWin } from "../decide/adoption/adopt.ts";
+import { isHaltedForData } from "../decide/recovery/outage.ts";
+import { haveAllRestarted } from "../decide/recovery/replaced-claims.ts";
+import { mayHaveStartedOver } from "../decide/recovery/start-over.ts";
+import type { GroupLinks } from "../observe/servers/group-links.ts";
+import type { GroupOptions } from "../observe/source.ts";
+import type { OutsiderPods } from "../observe/watch/workload-refs.ts";
 
 export type FoundOutside = Pick<GroupFacts, "outsiders" | "outsiderSelector" | "furtherOutsiders" | "claims" | "leaving">;
 

@@ -9,8 +9,8 @@ import { REQUEST } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { messageOf } from "../act/context.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import type { GroupOptions } from "../observe/source.ts";
 
 /**
  * Removes the requests from the master Service and reports why they cannot be done. Only the leader does this. The

@@ -12,15 +12,15 @@ import { listed } from "../../model/text/short.ts";
 import { DEFAULT_USER, printableName } from "../../model/users/acl-users.ts";
 import type { UserRecord } from "../../model/users/user-record.ts";
 import { messageOf } from "../act/context.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { findMaster } from "../decide/find-master.ts";
+import { readServers, type Situation, type UserConflict, updateUserRecord } from "../decide/users/update-user-record.ts";
+import { BackgroundTask } from "../limits/background-task.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
 import type { ReplyMemory } from "../limits/reply-memory.ts";
-import { BackgroundTask } from "../model/background-task.ts";
-import { findMaster } from "../policies/find-master.ts";
-import { readServers, type Situation, type UserConflict, updateUserRecord } from "../policies/users/update-user-record.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { hasKeptUsers, readKeptUsers, writeKeptUsers } from "../secrets/kept-users.ts";
 import { plainText } from "../secrets/user-record-text.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
 
 /**
  * - `writeMs`: the pause after a write. It limits what a server that changes its users all the time can cause.

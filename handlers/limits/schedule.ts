@@ -47,7 +47,7 @@ export class Schedule {
   /** limits how many rounds start in one iteration of the event loop; also applies to rounds that an event starts */
   readonly batches = new Batches();
   readonly first = new FirstRounds();
-  /** limits the routine dry runs of all groups (lookups/rehearsal.ts) */
+  /** limits the routine dry runs of all groups (observe/lookups/rehearsal.ts) */
   readonly rehearsals = new TokenBucket(REHEARSAL.pace);
   readonly #queues = {
     calm: new Queue(ROUTINE.everyMs.calm),

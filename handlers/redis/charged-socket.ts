@@ -15,7 +15,7 @@ export interface Peer {
  */
 export type Receiver = (bytes: Buffer) => number;
 
-/** Opens connections with TLS (handlers/tls/). A socket emits `connect` after the server's certificate is verified. */
+/** Opens connections with TLS (handlers/redis/tls/). A socket emits `connect` after the server's certificate is verified. */
 export interface TlsConnector {
   /** Calls `start` when the next connection may be opened, usually at once. */
   inTurn(start: () => void): void;

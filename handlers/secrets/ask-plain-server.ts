@@ -1,9 +1,9 @@
 /** Finds out which password the running plain Redis of an adoption accepts. */
 
-import type { OutsiderPod } from "../observe/group-links.ts";
+import type { OutsiderPod } from "../observe/servers/group-links.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { listedOwner } from "../redis/address-owner.ts";
 import { Link, type LinkState } from "../redis/link.ts";
-import type { GroupOptions } from "../shared/source.ts";
 import type { TryPassword } from "./password-readings.ts";
 
 type Options = Pick<GroupOptions, "source" | "cpu" | "replies">;

@@ -17,12 +17,12 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES, SECRETS } from "../../model/timing.ts";
 import { messageOf } from "../act/context.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { BackgroundTask } from "../limits/background-task.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
-import { BackgroundTask } from "../model/background-task.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
-import type { Identity } from "../tls/messages.ts";
-import type { TlsClient } from "../tls/namespace-tls.ts";
+import type { GroupOptions } from "../observe/source.ts";
+import type { Identity } from "../redis/tls/messages.ts";
+import type { TlsClient } from "../redis/tls/namespace-tls.ts";
 import { ShownCertificates } from "./shown-certificates.ts";
 
 /** How long to cache a Secret that no pod references any more, in ms. The server of a deleted pod may still run. */

@@ -12,8 +12,8 @@ import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { MARK, passwordKeyName } from "../../model/names.ts";
 import type { SecretPlace } from "../../model/users/passwords.ts";
-import { PASSWORDS_VERSION_LENGTH } from "../service/service-fact.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import { PASSWORDS_VERSION_LENGTH } from "../observe/services/service-fact.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { createSecret, NoPassword, PASSWORDS, readPassword } from "./password-secret.ts";
 
 const ALGORITHM = "aes-256-gcm";

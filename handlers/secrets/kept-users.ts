@@ -4,7 +4,7 @@ import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
 import type { UserRecord } from "../../model/users/user-record.ts";
 import { parseAndChargeCpu } from "../limits/cpu-budget.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { readKey, readOrMakeKey } from "./kept-passwords.ts";
 import { MAX_TEXT, recordIn, storedText } from "./user-record-text.ts";
 

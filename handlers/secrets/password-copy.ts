@@ -10,9 +10,9 @@ import { ANNOTATION, INSTEAD_OF_KEY, passwordCopyName, SECRET_KEY, SOURCE_KEY } 
 import { REASON } from "../../model/reasons.ts";
 import { at, type JsonObject, named } from "../../webhook/json.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
-import { createObject } from "../owned/write.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { createObject } from "../act/objects/write.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { askPlainServer } from "./ask-plain-server.ts";
 import { UnknownPassword } from "./container-password.ts";
 import { choosePassword, type Reading } from "./password-readings.ts";

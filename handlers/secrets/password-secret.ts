@@ -9,7 +9,7 @@ import type { GroupId } from "../../model/facts.ts";
 import { passwordCopyName, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { SecretPlace } from "../../model/users/passwords.ts";
-import { createObject } from "../owned/write.ts";
+import { createObject } from "../act/objects/write.ts";
 
 /** Returns the name and key of the Secret with a group's password, or undefined for `auth: none`. */
 export function passwordSecretOf(group: GroupId, { auth }: GroupSettings): SecretPlace | undefined {

@@ -7,10 +7,10 @@
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import type { PasswordChange, SecretPlace } from "../../model/users/passwords.ts";
 import { messageOf } from "../act/context.ts";
-import { BackgroundTask } from "../model/background-task.ts";
-import { hashOf } from "../observe/logins.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { BackgroundTask } from "../limits/background-task.ts";
+import { hashOf } from "../observe/servers/logins.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import { KeptPasswords, limited } from "./kept-passwords.ts";
 import { passwordSecretOf } from "./password-secret.ts";
 

@@ -12,7 +12,7 @@ import { ownRedis } from "../../model/members.ts";
 import { USERS_FILE } from "../../model/names.ts";
 import { copyOf } from "../../model/text/short.ts";
 import { MAX_USERS, type SecretUsers, type UserRules } from "../../model/users/acl-users.ts";
-import type { GroupOptions } from "../shared/source.ts";
+import type { GroupOptions } from "../observe/source.ts";
 
 /** The pause after a read, in ms. The first one limits what a server that changes its users all the time can cause. */
 const PAUSE_MS = { done: 500, failed: 5000, forbidden: 60_000 } as const;

@@ -10,8 +10,8 @@ import { SENTINEL_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
 import { CERTIFICATES } from "../../model/timing.ts";
 import { type Logger, logFault } from "../../report/log.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { TlsClient } from "../tls/namespace-tls.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import type { TlsClient } from "../redis/tls/namespace-tls.ts";
 
 /** How often to check, in ms: PENDING_MS while a server's certificate differs from the Secret's, otherwise CHECK_MS. */
 const PENDING_MS = 10_000;

@@ -12,11 +12,11 @@ import { SECRETS } from "../../model/timing.ts";
 import type { SecretPlace } from "../../model/users/passwords.ts";
 import { USER } from "../../model/users/separate-users.ts";
 import { messageOf } from "../act/context.ts";
+import type { GroupNotifier } from "../act/notifier.ts";
+import { BackgroundTask } from "../limits/background-task.ts";
 import { secretPeriodMs } from "../limits/schedule.ts";
-import { BackgroundTask } from "../model/background-task.ts";
+import type { GroupOptions } from "../observe/source.ts";
 import type { UserCredential } from "../redis/redis-client.ts";
-import type { GroupNotifier } from "../shared/notifier.ts";
-import type { GroupOptions } from "../shared/source.ts";
 import { createSecret, newPassword, readPassword } from "./password-secret.ts";
 
 /** The maximum number of logins to keep. A tenant can replace the Secret any number of times. */

@@ -9,7 +9,7 @@ import type { Usage } from "../../model/status/causes.ts";
 import type { GroupState, GroupSummary } from "../../model/status/status.ts";
 import { refusalOf } from "../../model/status/writes.ts";
 import { compareVersions } from "../../model/workloads/injected-version.ts";
-import type { GroupView } from "../shared/source.ts";
+import type { GroupView } from "../observe/source.ts";
 import { archiveStatus, restoreStatus } from "./archive-status.ts";
 import { groupSummary } from "./group-summary.ts";
 import { WORK_GAUGES, WORK_LABELS } from "./work-metrics.ts";

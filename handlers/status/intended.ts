@@ -10,7 +10,7 @@ import { unreachedText } from "../../model/status/unreached.ts";
 import type { Intended, WorkloadsWant } from "../../model/status/writes.ts";
 import { listed } from "../../model/text/short.ts";
 import { STATUS } from "../../model/timing.ts";
-import { findMaster } from "../policies/find-master.ts";
+import { findMaster } from "../decide/find-master.ts";
 
 /** @param workloadsWant undefined: the group has pods, or its workloads are not read yet */
 export function intendedOf(facts: GroupFacts, plan: Plan | undefined, workloadsWant?: WorkloadsWant): Intended | undefined {

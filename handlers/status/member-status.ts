@@ -10,7 +10,7 @@ import { isNamed } from "../../model/servers/start-checksums.ts";
 import type { Usage } from "../../model/status/causes.ts";
 import { kubeletStatus } from "../../model/status/pod-remarks.ts";
 import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status/status.ts";
-import type { FoundMaster } from "../policies/find-master.ts";
+import type { FoundMaster } from "../decide/find-master.ts";
 
 interface Lag {
   readonly lagBytes: number;

@@ -8,8 +8,8 @@ import { REASON, type Reason } from "../../model/reasons.ts";
 import type { Passing } from "../../model/status/status.ts";
 import { refusalOf, type Writes } from "../../model/status/writes.ts";
 import { CAUSES } from "../../model/timing.ts";
-import type { FoundMaster } from "../policies/find-master.ts";
-import { awaitedIn } from "../policies/placement/unrest.ts";
+import type { FoundMaster } from "../decide/find-master.ts";
+import { awaitedIn } from "../decide/placement/unrest.ts";
 
 /** With these Warnings, waiting does not help. */
 const LASTING: ReadonlySet<Reason> = new Set([

@@ -5,7 +5,7 @@ import type { GroupFacts, RedisUp } from "../../model/facts.ts";
 import { declarationOf } from "../../model/servers/start-checksums.ts";
 import type { RunTimeStatus } from "../../model/status/status.ts";
 import { DEFAULT_USER, isRole, printableName } from "../../model/users/acl-users.ts";
-import { isManagedUser } from "../model/managed-users.ts";
+import { isManagedUser } from "../decide/rules/managed-users.ts";
 
 const MAX_USERS_SHOWN = 100;
 

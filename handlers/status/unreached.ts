@@ -2,8 +2,8 @@
 import type { GroupFacts } from "../../model/facts.ts";
 import { majorityAnswers, monitoring, redisUp } from "../../model/members.ts";
 import type { Unreached } from "../../model/status/unreached.ts";
-import { isNearLimit } from "../policies/diagnosis/limits.ts";
-import type { FoundMaster } from "../policies/find-master.ts";
+import { isNearLimit } from "../decide/diagnosis/limits.ts";
+import type { FoundMaster } from "../decide/find-master.ts";
 
 /** Returns the master if it gives no answer, and neither Kubernetes, a sentinel nor the replicas find a fault. */
 export function unreachedMaster(facts: GroupFacts, found: FoundMaster): Unreached | undefined {

@@ -14,10 +14,10 @@ import { listedHasCopy } from "../../model/servers/data-state.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import type { Fault, Intended, Purpose, Refusal, Writes } from "../../model/status/writes.ts";
 import { ROUTING, STATUS } from "../../model/timing.ts";
-import { isHeld, MAX_LAG } from "../model/hold.ts";
-import { minReplicasOf, reportedWithin } from "../model/min-replicas.ts";
-import { HELP, isNearLimit, lastEnforcedAt } from "../policies/diagnosis/limits.ts";
-import { type FoundMaster, findMaster } from "../policies/find-master.ts";
+import { HELP, isNearLimit, lastEnforcedAt } from "../decide/diagnosis/limits.ts";
+import { type FoundMaster, findMaster } from "../decide/find-master.ts";
+import { isHeld, MAX_LAG } from "../decide/rules/hold.ts";
+import { minReplicasOf, reportedWithin } from "../decide/rules/min-replicas.ts";
 import { plainMaster } from "./intended.ts";
 
 /** A client's buffers count against maxmemory. With less room than this, even the smallest write of a new client fails. */
@@ -121,7 +121,7 @@ function fewReplicas({ pod, redis }: Server): Refusal | undefined {
   const good = redis.goodReplicas ?? reportedWithin(redis, maxLagS).length;
   // Redis does not check the replicas if either setting is 0.
   if (!(maxLagS > 0 && good < needed)) return undefined;
-  // The handlers raise the number while replicas load, because Redis counts those too (policies/replication/replica-count.ts).
+  // The handlers raise the number while replicas load, because Redis counts those too (decide/replication/replica-count.ts).
   if (redis.replicas.some((listed) => !listedHasCopy(listed)))
     return fails(
       "too-few-replicas",

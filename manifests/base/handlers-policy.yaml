@@ -456,7 +456,7 @@ spec:
         - key: redis-ha.io/instance
           operator: DoesNotExist
 ---
-# The handlers may delete only the EndpointSlices that release 0.4.0 wrote (handlers/service/alias.ts). That release has a
+# The handlers may delete only the EndpointSlices that release 0.4.0 wrote (handlers/observe/services/alias.ts). That release has a
 # policy of the same name, which slows down other people's requests. `kubectl apply` removes nothing, so this one must replace it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -40,7 +40,7 @@ export interface UserServiceFacts {
   readonly userServices?: readonly UserService[] | undefined;
   /** the versions of the Services without that label that select all Redis pods, and may take writes, by name */
   readonly selectingServices?: ReadonlyMap<string, string> | undefined;
-  /** read only for the causes in policies/services/search.ts */
+  /** read only for the causes in decide/services/search.ts */
   readonly serviceCandidates?: ServiceCandidates | Unread | undefined;
 }
 

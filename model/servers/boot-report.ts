@@ -49,7 +49,7 @@ export interface BootReport {
   readonly backlog?: number;
   /** a repair has cut off a part of the data files, and the server has not had a master since */
   readonly repaired?: true;
-  /** the server has started empty, because a full copy was to replace the data of its files (handlers/model/deferred-load.ts) */
+  /** the server has started empty, because a full copy was to replace the data of its files (handlers/decide/rules/deferred-load.ts) */
   readonly deferred?: true;
   /** the data folder, if the pod mounts a PVC and the folder is not on it. Its files then end with the pod */
   readonly outsideVolume?: string;

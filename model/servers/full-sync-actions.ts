@@ -10,7 +10,7 @@ export interface CopyServer {
   readonly address: Address;
 }
 
-/** Changes the settings of handlers/model/sync-tuning.ts. */
+/** Changes the settings of handlers/decide/rules/sync-tuning.ts. */
 export interface TuneCopiesAction {
   readonly kind: "tune-copies";
   readonly server: CopyServer;

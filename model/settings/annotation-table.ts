@@ -46,7 +46,7 @@ export interface AnnotationRow<T> {
    * - "annotation": from the annotation.
    * - "annotation-or-env": the same, but from the variable of the same name in `ENV` while the pod's annotations are invalid.
    * - "spec": only from what the webhook wrote into the spec. Use this if the value affects security or the safety of data,
-   *   as the name of a Secret does. handlers/watch/pod-spec.ts then needs a reader for it.
+   *   as the name of a Secret does. handlers/observe/watch/pod-spec.ts then needs a reader for it.
    */
   readonly readFrom: "annotation" | "annotation-or-env" | "spec";
   /** parses the annotation's value; returns undefined if the value is not allowed */

@@ -25,7 +25,7 @@ export const FAILOVER = {
   restartMs: 60_000,
   /** How long the master of a new revision may be unready before its role goes back to an older pod. A long script takes less. */
   unreadyMs: 15_000,
-  /** Stalls that add up (handlers/policies/failover/stalling.ts). */
+  /** Stalls that add up (handlers/decide/failover/stalling.ts). */
   stalls: {
     windowMs: 60_000,
     /** A master that was silent for longer within `windowMs` loses its role. */
@@ -65,7 +65,7 @@ export const FAILOVER = {
   countVotesMs: 120,
 } as const;
 
-/** The choice of a master after a total outage (handlers/policies/recovery/recover.ts). See also `recovery-wait`. */
+/** The choice of a master after a total outage (handlers/decide/recovery/recover.ts). See also `recovery-wait`. */
 export const RECOVERY = {
   /** during a password change: how long after a server's first answer a recovery waits at most for the sentinels' logins */
   loginsMs: 3000,
@@ -95,7 +95,7 @@ export const RECOVERY = {
   sameOutageMs: 60_000,
 } as const;
 
-/** The choice of the first master of a group (handlers/policies/recovery/bootstrap.ts). */
+/** The choice of the first master of a group (handlers/decide/recovery/bootstrap.ts). */
 export const BOOTSTRAP = {
   /**
    * How long to wait for the preferred first master before another pod is chosen. The pods do not start at the same

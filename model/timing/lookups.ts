@@ -1,4 +1,4 @@
-/** How old the answer of each lookup may get before it is read again (handlers/lookups/). Workloads are not watched. */
+/** How old the answer of each lookup may get before it is read again (handlers/observe/lookups/). Workloads are not watched. */
 export const LOOKUP_MS = {
   /** The Deployment of a master that is its only pod. */
   mastersDeployment: 2500,

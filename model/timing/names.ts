@@ -22,7 +22,7 @@ export const NAMES = {
   strayQuietMs: 45_000,
 } as const;
 
-/** The search for the Services of a group's user (handlers/policies/services/). */
+/** The search for the Services of a group's user (handlers/decide/services/). */
 export const SERVICES = {
   /** The pause between two searches or writes while a Service is expected to change. */
   soonMs: 2000,

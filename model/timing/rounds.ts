@@ -25,7 +25,7 @@ export const ROUTINE = {
   /**
    * A healthy group counts as calm after this time without an event or an action. A calm group may get fewer rounds, so
    * its policies could notice an expired timeout late. That is why this time exceeds most timeouts in
-   * handlers/policies.
+   * handlers/decide.
    */
   calmAfterMs: 15_000,
   /**

@@ -1,6 +1,6 @@
 /** Defines the intervals and time limits for a group's sentinels, replication links and pod replacements. */
 
-/** The sentinels of a group (handlers/policies/sentinels/sentinels.ts). */
+/** The sentinels of a group (handlers/decide/sentinels/sentinels.ts). */
 export const SENTINELS = {
   /**
    * The sentinels' ping interval. It is set with SENTINEL DEBUG, so a sentinel loses it when it restarts. It is below
@@ -25,7 +25,7 @@ export const SENTINELS = {
   unansweredMs: 1000,
   /**
    * How long redis-ha suspects a network partition after a sentinel goes silent or loses contact with the master. See
-   * `mayBeCutOff` in handlers/policies/replication/attach.ts, and docs/design/partitions.md.
+   * `mayBeCutOff` in handlers/decide/replication/attach.ts, and docs/design/partitions.md.
    */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
@@ -116,7 +116,7 @@ export const CAUSES = {
   lingerMs: 30_000,
 } as const;
 
-/** The warning about crowded pods, and their eviction (handlers/policies/placement/spread.ts). */
+/** The warning about crowded pods, and their eviction (handlers/decide/placement/spread.ts). */
 export const SPREAD = {
   /** How long the pods must be unchanged, and a better node available. The next step of an upgrade often comes sooner. */
   calmMs: 30_000,

@@ -98,7 +98,7 @@ export function asMoveRecord(value: unknown): MoveRecord | undefined {
   return isValid ? { times, tries, shortfall } : undefined;
 }
 
-/** Which pods do not work, and whether that will pass (handlers/policies/placement/unrest.ts). */
+/** Which pods do not work, and whether that will pass (handlers/decide/placement/unrest.ts). */
 export interface Unrest {
   /** describes which pods exist and which end */
   readonly pods: string;

@@ -1,4 +1,4 @@
-/** What the handlers know of a Deployment, a StatefulSet or a ReplicaSet. handlers/lookups/workloads.ts reads it. */
+/** What the handlers know of a Deployment, a StatefulSet or a ReplicaSet. handlers/observe/lookups/workloads.ts reads it. */
 import type { WorkloadNames } from "../adoption/pod-hostname.ts";
 import type { AdvisedWorkload } from "../advice/kubectl.ts";
 import type { Unread } from "../lookup.ts";

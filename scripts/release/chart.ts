@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isScalar, parse, parseDocument, stringify, visit } from "yaml";
-import { ROOT } from "../bundle.ts";
-import type { Images } from "../manifests.ts";
+import { ROOT } from "../bundle/bundle.ts";
+import type { Images } from "../manifests/base.ts";
 import { copiesOf, pack } from "./archive.ts";
 import { NO_REGISTRY } from "./names.ts";
 

@@ -2,9 +2,9 @@
 import { copyFile, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { execPath } from "node:process";
-import { PROGRAM } from "../bundle.ts";
+import { PROGRAM } from "../bundle/bundle.ts";
+import { LICENSES } from "../bundle/for-image.ts";
 import { run } from "../cluster/process.ts";
-import { LICENSES } from "../release.ts";
 import { copyOf, EXECUTABLE, inTemporaryFolder, pack } from "./archive.ts";
 import { nodePackage, npmPackage } from "./inputs.ts";
 import { signAdHoc } from "./macho.ts";

@@ -3,8 +3,8 @@
  * images from docker/Dockerfile.
  */
 import { basename, join } from "node:path";
-import { PROGRAM, ROOT } from "../bundle.ts";
-import { PROGRAM_FILES } from "../release.ts";
+import { PROGRAM, ROOT } from "../bundle/bundle.ts";
+import { PROGRAM_FILES } from "../bundle/for-image.ts";
 import { copiesOf, copyOf, type Entry, EXECUTABLE, pack } from "./archive.ts";
 import { compile } from "./compile.ts";
 import { BUSYBOX_SOURCE, busyboxProgram, type DebianPackage, debianPackage, nodePackage } from "./inputs.ts";
@@ -53,7 +53,7 @@ const copyright = (name: string): string => `usr/share/doc/${name}/copyright`;
 
 /**
  * Builds the image redis-ha. The files of redis-ha have their own layer, so an upgrade does not pull Node again.
- * @param program the folder with the files that scripts/release.ts has built
+ * @param program the folder with the files that scripts/bundle/for-image.ts has built
  */
 export async function serverImage(architecture: Architecture, program: string): Promise<Image> {
   const node = await nodePackage(architecture);

@@ -2,10 +2,10 @@
 import { resolve } from "node:path";
 import { argv, env } from "node:process";
 import { Command } from "commander";
-import { ROOT } from "../bundle.ts";
+import { ROOT } from "../bundle/bundle.ts";
+import { PROGRAM_FILES, release as writeProgramFiles } from "../bundle/for-image.ts";
 import { say, step } from "../cluster/progress.ts";
-import { PROGRAM_FILES, release as writeProgramFiles } from "../release.ts";
-import { checkoutAt } from "../stage-runners.ts";
+import { checkoutAt } from "../testing/stage-runners.ts";
 import { type BuildOptions, buildRelease } from "./build.ts";
 import { checksumsOf } from "./checksums.ts";
 import { publishOnGitHub } from "./github.ts";

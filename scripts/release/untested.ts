@@ -1,8 +1,8 @@
 /** Says which tests of a release have not passed with the code of this checkout. */
 import { hasPassed, type Standing, standingsOf } from "../resume/journal.ts";
-import type { Checkout } from "../stage-runners.ts";
-import { runAt, STAGES } from "../stages.ts";
-import { checkOfSuite, SUITES } from "../suite.ts";
+import type { Checkout } from "../testing/stage-runners.ts";
+import { runAt, STAGES } from "../testing/stages.ts";
+import { checkOfSuite, SUITES } from "../testing/suite.ts";
 
 /** A release needs these besides `npm test -- --all`. */
 export const SUITES_OF_RELEASE = Object.entries(SUITES).flatMap(([name, { partOfAll }]) => (partOfAll ? [] : [name]));

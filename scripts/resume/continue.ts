@@ -1,6 +1,6 @@
 /** Continues a stage: runs only those of its checks that have not passed with their present inputs. */
-import type { Result } from "../stage-result.ts";
-import type { Checkout, Limits, Run } from "../stage-runners.ts";
+import type { Result } from "../testing/stage-result.ts";
+import type { Checkout, Limits, Run } from "../testing/stage-runners.ts";
 import { hasPassed, type Standing, standingsOf } from "./journal.ts";
 
 export interface Continued extends Result {

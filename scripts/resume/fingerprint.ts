@@ -14,14 +14,13 @@ const PRODUCT = [
   "manifests",
   "model",
   "node-agent",
-  "page",
   "report",
   "webhook",
   "package-lock.json",
 ];
 
 /** The command line and the page. */
-export const isUserInterface = (path: string): boolean => path.startsWith("cli/") || path.startsWith("page/");
+export const isUserInterface = (path: string): boolean => path.startsWith("cli/") || path.startsWith("handlers/page/");
 
 /** What tools and tests write into the checkout (.gitignore). */
 const GENERATED = /^(\.git|\.DS_Store|node_modules|dist|results|target|simulation-.*\.json|.*\.log)$/;

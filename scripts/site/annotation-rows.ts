@@ -1,7 +1,7 @@
 /** Writes the table of docs/annotations.md from model/settings/annotation-table.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { TABLE } from "../../model/settings/annotation-table.ts";
-import { table } from "../markdown.ts";
+import { table } from "./markdown.ts";
 
 export const ANNOTATIONS_PAGE = new URL("../../docs/annotations.md", import.meta.url);
 const MARKER = "<!-- Made by `npm run docs -- --reference` from model/settings/annotation-table.ts. -->";

@@ -3,7 +3,7 @@
 import { cpSync, existsSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { ROOT } from "../bundle.ts";
+import { ROOT } from "../bundle/bundle.ts";
 import { run, runAttached } from "../cluster/process.ts";
 import { step } from "../cluster/progress.ts";
 import { writeAnnotationRows } from "./annotation-rows.ts";
@@ -11,7 +11,7 @@ import { CONTENTS, sidebarOf, sitePage, sitePath } from "./pages.ts";
 import { writePolicyTables } from "./policy-tables.ts";
 import { writeReference } from "./reference.ts";
 
-const SITE = join(ROOT, "site");
+const SITE = join(ROOT, "docs/site");
 const WORK = join(SITE, "dist");
 const PUBLIC = join(WORK, "public");
 const CONTENT = ["{README,CHANGELOG,CONTRIBUTING,SECURITY}.md", "docs/**/*.{md,png,svg,gif}", "bench/**/README.md"];
@@ -30,7 +30,7 @@ const tool = (name: string): string => join(SITE, "node_modules/.bin", name);
 
 /** Installs VitePress and linkinator. They have their own lock file, so `npm ci` in the root skips them. */
 async function installTools(): Promise<void> {
-  const [lock, installed] = [read("site/package-lock.json"), "site/node_modules/.redis-ha-lock.json"];
+  const [lock, installed] = [read("docs/site/package-lock.json"), "docs/site/node_modules/.redis-ha-lock.json"];
   if (exists(installed) && read(installed) === lock) return;
   await step("install the tools of the site", () => run("npm", ["ci", "--ignore-scripts"], { cwd: SITE }));
   writeFileSync(join(ROOT, installed), lock);
@@ -38,7 +38,7 @@ async function installTools(): Promise<void> {
 
 function writeSources({ base, sources }: Flags): void {
   const srcDir = join(WORK, "source");
-  const onSite = new Set(globSync(CONTENT, { cwd: ROOT }));
+  const onSite = new Set(globSync(CONTENT, { cwd: ROOT, exclude: ["docs/site"] }));
   rmSync(WORK, { recursive: true, force: true });
   for (const path of onSite) {
     const copy = join(srcDir, sitePath(path));

@@ -1,7 +1,7 @@
-/** Writes the two tables of policies in docs/reference/policies.md from handlers/policies/order.ts. */
+/** Writes the two tables of policies in docs/reference/policies.md from handlers/decide/order.ts. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/policies/order.ts";
-import { table } from "../markdown.ts";
+import { MASTER_POLICIES, UPKEEP_POLICIES } from "../../handlers/decide/order.ts";
+import { table } from "./markdown.ts";
 
 export const PAGE = new URL("../../docs/reference/policies.md", import.meta.url);
 

@@ -12,7 +12,7 @@ import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
 import { registerAgentMetrics } from "../../node-agent/metrics.ts";
 import { createMetrics } from "../../report/metrics.ts";
 import { registerWebhookMetrics } from "../../webhook/metrics.ts";
-import { table } from "../markdown.ts";
+import { table } from "./markdown.ts";
 import { MEANING } from "./reason-meanings.ts";
 
 export const FOLDER = new URL("../../docs/reference/", import.meta.url);

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { Advice } from "../../model/advice/advice.ts";
-import { DIST, PROGRAM } from "../../scripts/bundle.ts";
+import { DIST, PROGRAM } from "../../scripts/bundle/bundle.ts";
 import { ownCluster } from "../e2e/lib/clusters.ts";
 import { blocksOf } from "../guides/blocks.ts";
 import { runBlocks } from "../guides/run.ts";

@@ -9,7 +9,7 @@ import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { Connection } from "../../archive/stream/connection.ts";
 import { issueLeaf, makeAuthority } from "../../certs/authority.ts";
-import type { TlsClient } from "../../handlers/tls/namespace-tls.ts";
+import type { TlsClient } from "../../handlers/redis/tls/namespace-tls.ts";
 import { ARCHIVER_PORT, isReplayId } from "../../model/archive/archiver.ts";
 import { ENV } from "../../model/names.ts";
 import { ARCHIVER_ENV, SECRET_FILES } from "../../model/settings/archive-settings.ts";

@@ -9,7 +9,7 @@ import { keyOf } from "../../archive/format/names.ts";
 import { openStore } from "../../archive/store/store.ts";
 import { EXIT } from "../../cli/exit.ts";
 import { formatLocation } from "../../model/settings/archive-settings.ts";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { Archived, listEntries, seen, stored } from "./lib/archived.ts";
 import { programOf } from "./lib/redis.ts";
 import { startStore } from "./lib/stores.ts";

@@ -4,7 +4,7 @@ import { appendFile, readFile, rename, rm, truncate, utimes, writeFile } from "n
 import { connect } from "node:net";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { repairRequest } from "../../handlers/policies/recovery/damage.ts";
+import { repairRequest } from "../../handlers/decide/recovery/damage.ts";
 import { REDIS_PORT } from "../../model/names.ts";
 import {
   AOF,

@@ -3,9 +3,9 @@
  * (docs/design/pod-contract.md). The code is the real one, and the servers are stand-ins.
  */
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { MIN_REPLICAS } from "../../handlers/model/min-replicas.ts";
-import { decide } from "../../handlers/policies/decide.ts";
-import { findMaster } from "../../handlers/policies/find-master.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { findMaster } from "../../handlers/decide/find-master.ts";
+import { MIN_REPLICAS } from "../../handlers/decide/rules/min-replicas.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { livingMajority, sentinelsReaching } from "../../model/members.ts";
 import { freshMemory } from "../../model/memory.ts";

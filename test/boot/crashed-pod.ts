@@ -3,8 +3,8 @@
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
-import { type Damage, damageOf } from "../../handlers/policies/recovery/damage.ts";
-import { lastError } from "../../handlers/watch/last-error.ts";
+import { type Damage, damageOf } from "../../handlers/decide/recovery/damage.ts";
+import { lastError } from "../../handlers/observe/watch/last-error.ts";
 import { type BootReport, parseBootReport } from "../../model/servers/boot-report.ts";
 import { forChosen, isFullRun } from "../full-run.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";

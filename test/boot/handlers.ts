@@ -4,9 +4,9 @@
  */
 
 import { Group } from "../../handlers/group/loop.ts";
-import type { OutsiderPod } from "../../handlers/observe/group-links.ts";
-import { serviceFact } from "../../handlers/service/service-fact.ts";
-import type { GroupOptions, GroupSource, GroupView } from "../../handlers/shared/source.ts";
+import type { OutsiderPod } from "../../handlers/observe/servers/group-links.ts";
+import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
+import type { GroupOptions, GroupSource, GroupView } from "../../handlers/observe/source.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret, Service } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
-import { HELD, MAX_LAG } from "../../handlers/model/hold.ts";
+import { HELD, MAX_LAG } from "../../handlers/decide/rules/hold.ts";
 import { ENV } from "../../model/names.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import { PAUSE_CASES } from "../pause-cases.ts";

@@ -7,7 +7,7 @@ import { writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { hashOf } from "../../handlers/observe/logins.ts";
+import { hashOf } from "../../handlers/observe/servers/logins.ts";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { isFullRun } from "../full-run.ts";
 import { serverBinary } from "../servers/supported.ts";

@@ -2,8 +2,8 @@
 import { appendFile, readFile, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { damageOf, repairRequest } from "../../handlers/policies/recovery/damage.ts";
-import { lastError } from "../../handlers/watch/last-error.ts";
+import { damageOf, repairRequest } from "../../handlers/decide/recovery/damage.ts";
+import { lastError } from "../../handlers/observe/watch/last-error.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { SUPPORTED } from "../servers/supported.ts";
 import {

@@ -9,7 +9,7 @@ import { cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { sentinelIdOf } from "../../handlers/policies/sentinels/sentinel-identity.ts";
+import { sentinelIdOf } from "../../handlers/decide/sentinels/sentinel-identity.ts";
 import { ENV, SENTINEL_PORT } from "../../model/names.ts";
 import { serverBinary } from "../servers/supported.ts";
 import { GROUP, type Pod } from "./pod.ts";

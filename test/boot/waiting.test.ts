@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { HELD, MAX_LAG } from "../../handlers/model/hold.ts";
+import { HELD, MAX_LAG } from "../../handlers/decide/rules/hold.ts";
 import { REDIS_PORT } from "../../model/names.ts";
 import { tcpProbes } from "../../webhook/pod/probes.ts";
 import { serverBinary } from "../servers/supported.ts";

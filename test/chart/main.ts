@@ -10,11 +10,11 @@ import { parseAllDocuments } from "yaml";
 import { manifests } from "../../cli/install/manifests.ts";
 import type { Deployment, KubeObject } from "../../kube/types.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
-import { CHART } from "../../scripts/chart.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { run } from "../../scripts/cluster/process.ts";
-import { comparable } from "../../scripts/comparable.ts";
-import { defaultImages, installObjects } from "../../scripts/manifests.ts";
+import { defaultImages, installObjects } from "../../scripts/manifests/base.ts";
+import { CHART } from "../../scripts/manifests/chart.ts";
+import { comparable } from "../../scripts/manifests/comparable.ts";
 import { agentOnCluster } from "./node-agent.ts";
 import { onCluster } from "./on-cluster.ts";
 

@@ -14,13 +14,13 @@ import { withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Node, Pod } from "../../kube/types.ts";
 import { NODE_AGENT, POD_SECURITY } from "../../model/names.ts";
 import { thousandths } from "../../model/settings/quantity.ts";
-import { CHART } from "../../scripts/chart.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { buildProjectImages, down, kubeconfigPath, load, poweroff, up } from "../../scripts/cluster/cluster.ts";
 import { run } from "../../scripts/cluster/process.ts";
 import { PAUSE_IMAGE } from "../../scripts/cluster/versions.ts";
 import { connectK8s, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { CHART } from "../../scripts/manifests/chart.ts";
 
 /** Version 0.2.0. Only its manifests are used, with the images of the checkout. */
 const RELEASE = "052f3526";

@@ -1,6 +1,6 @@
 /** Writes the recommended settings into docs/clients/README.md, and the results into docs/measurements.md. */
 import { extname, join } from "node:path";
-import { circumstances, replaceBetween, table } from "../../scripts/markdown.ts";
+import { circumstances, replaceBetween, table } from "../../scripts/site/markdown.ts";
 import { CONFIGS, type Config, PROGRAMS, programOf, settingsOf, versionOf } from "./programs.ts";
 import { type Results, samplesOf } from "./results.ts";
 

@@ -38,7 +38,7 @@ const TAKEN_OVER_MS = 20_000;
 /** Timeout in ms for the first write after the Lease has a new holder. */
 const GAP_MS = 9000;
 /**
- * Matches a failover's `cause` if the handlers detected the dead master themselves (handlers/policies/failover/proof.ts). Does
+ * Matches a failover's `cause` if the handlers detected the dead master themselves (handlers/decide/failover/proof.ts). Does
  * not match the cause "… sentinels report it as down".
  */
 const PROOF = /connections to it are refused, and replica|the kubelet reports that its container ended|its process restarted/;

@@ -4,7 +4,7 @@
  * balancer, like a client outside the cluster.
  */
 import { expect } from "vitest";
-import { NO_ADDRESS } from "../../handlers/service/service-fact.ts";
+import { NO_ADDRESS } from "../../handlers/observe/services/service-fact.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Node, Pod, PodDisruptionBudget } from "../../kube/types.ts";
 import { ANNOTATION, budgetName, LABEL, REDIS_PORT, REQUEST } from "../../model/names.ts";

@@ -5,7 +5,7 @@ import { env } from "node:process";
 import { expect, test } from "vitest";
 import { PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { fingerprintOf } from "../../scripts/resume/fingerprint.ts";
-import { parseShard, SHARD_VARIABLE } from "../../scripts/shard.ts";
+import { parseShard, SHARD_VARIABLE } from "../../scripts/testing/shard.ts";
 import { allClusters } from "./lib/clusters.ts";
 import { ACCOUNTS, type Asked, askedBy, grantedBy, unusedOf } from "./lib/rights.ts";
 

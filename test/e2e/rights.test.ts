@@ -1,6 +1,6 @@
 /**
  * Compares the RBAC rules in the manifests with the API requests in the audit logs of all test clusters. This file runs
- * after all others (scripts/file-order.ts), so that the logs are complete. To run it alone, first run the other tests with
+ * after all others (scripts/testing/file-order.ts), so that the logs are complete. To run it alone, first run the other tests with
  * REDIS_HA_KEEP=1, which keeps the clusters and their logs.
  */
 import { expect, test } from "vitest";

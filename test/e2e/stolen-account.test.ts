@@ -5,10 +5,10 @@
  */
 import { expect } from "vitest";
 import { givenBack, originalServiceOf } from "../../handlers/act/give-back.ts";
-import { toDns } from "../../handlers/owned/dns-egress.ts";
-import { handlersPeers, networkPolicySpec } from "../../handlers/owned/network-policy.ts";
-import { ownBinding } from "../../handlers/owned/own-bindings.ts";
-import { serviceSpecs } from "../../handlers/owned/service-specs.ts";
+import { ownBinding } from "../../handlers/act/objects/own-bindings.ts";
+import { toDns } from "../../handlers/decide/objects/dns-egress.ts";
+import { handlersPeers, networkPolicySpec } from "../../handlers/decide/objects/network-policy.ts";
+import { serviceSpecs } from "../../handlers/decide/objects/service-specs.ts";
 import { PATH } from "../../kube/paths.ts";
 import { createTransport } from "../../kube/transport.ts";
 import type { Pod, Service } from "../../kube/types.ts";

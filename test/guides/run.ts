@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env, execPath } from "node:process";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { kubectlCommand } from "../../scripts/cluster/operate.ts";
 import { type RunResult, run } from "../../scripts/cluster/process.ts";
 import { startStore } from "../../scripts/driver/store.ts";

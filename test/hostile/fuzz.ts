@@ -4,9 +4,9 @@
  * Usage: `scripts/node test/hostile/fuzz.ts [REPLIES] [SEED]`
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { GroupLinks } from "../../handlers/observe/group-links.ts";
-import { SentinelHints } from "../../handlers/observe/sentinel-hints.ts";
-import { decide } from "../../handlers/policies/decide.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { GroupLinks } from "../../handlers/observe/servers/group-links.ts";
+import { SentinelHints } from "../../handlers/observe/servers/sentinel-hints.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { expand } from "../scenarios/expand.ts";
 import { startHostile } from "./start.ts";

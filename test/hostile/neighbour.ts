@@ -1,8 +1,8 @@
 /** Calls the Redis of a healthy group while the same process manages a group of hostile members. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Group } from "../../handlers/group/loop.ts";
+import type { GroupOptions, GroupSource } from "../../handlers/observe/source.ts";
 import { Link } from "../../handlers/redis/link.ts";
-import type { GroupOptions, GroupSource } from "../../handlers/shared/source.ts";
 import type { PodFact } from "../../model/facts.ts";
 import { silentLog } from "../../report/log.ts";
 import { createMetrics } from "../../report/metrics.ts";

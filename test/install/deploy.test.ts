@@ -7,7 +7,7 @@ import { VERSION } from "../../cli/version.ts";
 import { PATH } from "../../kube/paths.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { SYSTEM_NAMESPACE } from "../../model/names.ts";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { installPackage } from "../../scripts/cluster/build/debian.ts";
 import { kubeconfigPath, nodeCommand, nodeNames } from "../../scripts/cluster/cluster.ts";
 import { imageArchive } from "../../scripts/cluster/images/catalog.ts";

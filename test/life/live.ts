@@ -2,7 +2,7 @@
 import { env } from "node:process";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { say } from "../../scripts/driver/wait.ts";
-import { table } from "../../scripts/markdown.ts";
+import { table } from "../../scripts/site/markdown.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import type { Application } from "./applications.ts";
 import { problemsOf } from "./checks.ts";

@@ -1,7 +1,7 @@
 /** What happens to the cluster's nodes. Each function leaves its node on and uncordoned, even if it fails. */
 import { expect } from "vitest";
 import { askHandlers } from "../../cli/handlers.ts";
-import { nodeFact } from "../../handlers/watch/nodes.ts";
+import { nodeFact } from "../../handlers/observe/watch/nodes.ts";
 import { PATH } from "../../kube/paths.ts";
 import { claimsOf } from "../../model/volumes/pool.ts";
 import { poweroff, poweron } from "../../scripts/cluster/cluster.ts";

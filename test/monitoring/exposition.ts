@@ -1,8 +1,8 @@
 /** Renders the metrics of redis-ha with one group in the Prometheus text format. Omits the Node.js runtime metrics. */
 
 import { VERSION } from "../../cli/version.ts";
-import { decide } from "../../handlers/policies/decide.ts";
-import type { GroupView } from "../../handlers/shared/source.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import type { GroupView } from "../../handlers/observe/source.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { createMetrics } from "../../report/metrics.ts";

@@ -1,8 +1,8 @@
 /** Builds the view of a sample group, with fields of INFO for its servers. The real parser and policies compute the rest. */
 
-import { redisFact } from "../../handlers/observe/replies.ts";
-import { decide } from "../../handlers/policies/decide.ts";
-import type { GroupView } from "../../handlers/shared/source.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { redisFact } from "../../handlers/observe/servers/replies.ts";
+import type { GroupView } from "../../handlers/observe/source.ts";
 import type { GroupFacts, RedisFact } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
 import { MIB } from "../../model/status/pod-remarks.ts";

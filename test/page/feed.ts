@@ -3,12 +3,12 @@
  * states. The first group loses its master every 20 s.
  */
 import fastify from "fastify";
-import type { GroupView } from "../../handlers/shared/source.ts";
+import type { GroupView } from "../../handlers/observe/source.ts";
+import { createNews } from "../../handlers/page/server/news.ts";
+import { servePage } from "../../handlers/page/server/routes.ts";
+import type { PageSource } from "../../handlers/page/server/server-sent-events.ts";
 import { REASON } from "../../model/reasons.ts";
 import { MIB } from "../../model/status/pod-remarks.ts";
-import { createNews } from "../../page/server/news.ts";
-import { servePage } from "../../page/server/routes.ts";
-import type { PageSource } from "../../page/server/server-sent-events.ts";
 import { readOptions } from "../../scripts/options.ts";
 import type { Situation } from "../scenarios/expand.ts";
 import { failover, handover, recorder, recordOf, STORE, viewOf } from "./group-view.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Timeline } from "../../handlers/act/keep-timeline.ts";
-import { decide } from "../../handlers/policies/decide.ts";
-import type { GroupView } from "../../handlers/shared/source.ts";
-import { nodeFact } from "../../handlers/watch/nodes.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import type { GroupView } from "../../handlers/observe/source.ts";
+import { nodeFact } from "../../handlers/observe/watch/nodes.ts";
 import type { ArchiverStatus } from "../../model/archive/archiver.ts";
 import type { Restoration } from "../../model/archive/restore.ts";
 import type { GroupFacts, MasterRecord } from "../../model/facts.ts";

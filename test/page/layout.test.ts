@@ -2,8 +2,8 @@
 import fastify from "fastify";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { servePage } from "../../handlers/page/server/routes.ts";
 import { REASON } from "../../model/reasons.ts";
-import { servePage } from "../../page/server/routes.ts";
 import { FULL, type Info } from "../monitoring/views.ts";
 import { accessibilityProblems } from "./axe.ts";
 import { openBrowser } from "./browser.ts";

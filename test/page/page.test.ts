@@ -5,9 +5,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest"
 import { fromHandlers } from "../../cli/status/from-handlers.ts";
 import { renderList } from "../../cli/status/render.ts";
 import { PLAIN } from "../../cli/terminal.ts";
+import { servePage } from "../../handlers/page/server/routes.ts";
 import { groupStatus } from "../../handlers/status/group-status.ts";
 import { REASON } from "../../model/reasons.ts";
-import { servePage } from "../../page/server/routes.ts";
 import { accessibilityProblems } from "./axe.ts";
 import { openBrowser } from "./browser.ts";
 import { type Feed, sampleFeed } from "./feed.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import fastify from "fastify";
 import type { BrowserContextOptions } from "playwright-core";
-import { servePage } from "../../page/server/routes.ts";
+import { servePage } from "../../handlers/page/server/routes.ts";
 import { openBrowser } from "./browser.ts";
 import { sampleFeed } from "./feed.ts";
 import { arrowAtRest, openPage, PHONE } from "./open.ts";

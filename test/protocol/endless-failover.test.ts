@@ -1,7 +1,7 @@
 /** Checks the rule of sentinel.c on which the policy `endlessFailover` relies, on every supported server. */
 import { test } from "vitest";
 import { restartSentinel } from "../../handlers/act/sentinel-commands.ts";
-import { hasLostPromotedReplica } from "../../handlers/policies/sentinels/endless-failover.ts";
+import { hasLostPromotedReplica } from "../../handlers/decide/sentinels/endless-failover.ts";
 import { until } from "../boot/wait.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { NAME, PlainGroup, sentinelOf } from "./plain-group.ts";

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
-import { ROOT } from "../../scripts/bundle.ts";
+import { ROOT } from "../../scripts/bundle/bundle.ts";
 import { until } from "../boot/wait.ts";
 import { freePort, LocalServer, PASSWORD, Relay } from "../clients/local-environment.ts";
 import { build, programOf } from "../clients/programs.ts";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env } from "node:process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROOT } from "../../scripts/bundle.ts";
+import { ROOT } from "../../scripts/bundle/bundle.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { down, nodeCommand, nodeNames, up } from "../../scripts/cluster/cluster.ts";
 import { kubectlCommand } from "../../scripts/cluster/operate.ts";

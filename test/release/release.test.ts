@@ -6,7 +6,7 @@ import { env } from "node:process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { VERSION } from "../../cli/version.ts";
-import { ROOT } from "../../scripts/bundle.ts";
+import { ROOT } from "../../scripts/bundle/bundle.ts";
 import { goBuild } from "../../scripts/cluster/build/go.ts";
 import { buildHelm } from "../../scripts/cluster/build/helm.ts";
 import { buildProjectImages, projectImageName } from "../../scripts/cluster/images/project.ts";

@@ -1,6 +1,6 @@
 /** Tests the policy `adopt` where the names of pods matter: in a StatefulSet. The pods a, b and c are cache-0 to cache-2. */
 import { expect, test } from "vitest";
-import { decide } from "../../handlers/policies/decide.ts";
+import { decide } from "../../handlers/decide/decide.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { expand, type Situation } from "./expand.ts";
 import { render } from "./render.ts";

@@ -1,8 +1,8 @@
 /** Tests the table of docs/reference/user-rules.md, from the servers' users to the plan. The servers are stand-ins. */
 import { randomBytes } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { decide } from "../../handlers/policies/decide.ts";
-import { updateUserRecord } from "../../handlers/policies/users/update-user-record.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { updateUserRecord } from "../../handlers/decide/users/update-user-record.ts";
 import { plainText, recordIn, storedText } from "../../handlers/secrets/user-record-text.ts";
 import type { GroupFacts, MemberFact, PodFact, RedisUp } from "../../model/facts.ts";
 import { freshMemory } from "../../model/memory.ts";

@@ -3,8 +3,8 @@
  * each Redis and each sentinel. Omitted values are those of a healthy group. README.md describes the language.
  */
 
-import { separateLost } from "../../handlers/model/lost-pods.ts";
-import { withOptionalPassword } from "../../handlers/watch/valid-settings.ts";
+import { separateLost } from "../../handlers/decide/rules/lost-pods.ts";
+import { withOptionalPassword } from "../../handlers/observe/watch/valid-settings.ts";
 import type { AdvisedWorkload } from "../../model/advice/kubectl.ts";
 import type { ClaimFact, GroupFacts, MemberFact, PauseState, PodFact } from "../../model/facts.ts";
 import { type GroupSettings, minReplicasFor, parseSettings } from "../../model/settings/settings.ts";

@@ -3,8 +3,8 @@
  */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decide } from "../../handlers/policies/decide.ts";
-import { findMaster } from "../../handlers/policies/find-master.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { findMaster } from "../../handlers/decide/find-master.ts";
 import type { Address, GroupFacts, MemberFact } from "../../model/facts.ts";
 import type { Action, ForgetAction, Plan } from "../../model/plan.ts";
 import { facts, memory } from "./arbitrary.ts";

@@ -2,8 +2,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ACTIONS } from "../../handlers/act/actions.ts";
-import { decide } from "../../handlers/policies/decide.ts";
-import { findMaster } from "../../handlers/policies/find-master.ts";
+import { decide } from "../../handlers/decide/decide.ts";
+import { findMaster } from "../../handlers/decide/find-master.ts";
 import type { GroupFacts, MemberFact, RedisUp, SentinelUp } from "../../model/facts.ts";
 import { memberAt, sameAddress } from "../../model/members.ts";
 import type { Memory } from "../../model/memory.ts";

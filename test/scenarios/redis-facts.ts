@@ -1,6 +1,6 @@
 /** A scenario describes each Redis server in one line, such as `master 1000`. This file turns that line into facts. */
 
-import { usageOf } from "../../handlers/observe/replies.ts";
+import { usageOf } from "../../handlers/observe/servers/replies.ts";
 import { PLAYER } from "../../model/archive/archiver.ts";
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { decide } from "../../handlers/policies/decide.ts";
+import { decide } from "../../handlers/decide/decide.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
 import type { Action, Plan } from "../../model/plan.ts";
 import { breachesIn } from "../advice/risky.ts";

@@ -1,6 +1,6 @@
 /** The mark that lets a StatefulSet delete its master although a pod is not Ready. */
 import { expect, test } from "vitest";
-import { decide } from "../../handlers/policies/decide.ts";
+import { decide } from "../../handlers/decide/decide.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { expand } from "./expand.ts";
 

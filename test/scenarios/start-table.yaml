@@ -1,4 +1,4 @@
-# One scenario for each row of handlers/policies/archive/start-table.ts, under the row's name.
+# One scenario for each row of handlers/decide/archive/start-table.ts, under the row's name.
 no source has data:
   about: the group starts empty, once the store has said that it has no archive
   rounds:

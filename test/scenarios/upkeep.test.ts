@@ -1,12 +1,12 @@
 /**
- * Tests the policies that do routine maintenance (`UPKEEP_POLICIES` in handlers/policies/order.ts). No such policy may
+ * Tests the policies that do routine maintenance (`UPKEEP_POLICIES` in handlers/decide/order.ts). No such policy may
  * stop the later policies from running, and their order must not change the result.
  */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { findMaster } from "../../handlers/policies/find-master.ts";
-import { UPKEEP_POLICIES, type UpkeepPolicy } from "../../handlers/policies/order.ts";
-import type { Step } from "../../handlers/policies/policy.ts";
+import { findMaster } from "../../handlers/decide/find-master.ts";
+import { UPKEEP_POLICIES, type UpkeepPolicy } from "../../handlers/decide/order.ts";
+import type { Step } from "../../handlers/decide/policy.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import type { Memory } from "../../model/memory.ts";
 import { facts, memory } from "./arbitrary.ts";

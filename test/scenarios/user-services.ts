@@ -1,5 +1,5 @@
 /** Builds the facts about the user's Services from one line for each. */
-import { SELECTS_OTHERS } from "../../handlers/policies/services/wanted.ts";
+import { SELECTS_OTHERS } from "../../handlers/decide/services/wanted.ts";
 import type { ServiceCandidate, UserServiceFacts } from "../../model/adoption/services.ts";
 import { type Lines, START, Words } from "./words.ts";
 

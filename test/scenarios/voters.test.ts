@@ -1,8 +1,8 @@
 /** The rules of docs/design/voters.md and of stuck rollouts that need facts for which a scenario has no words. */
 import { expect, test } from "vitest";
-import { withRolloutHelp } from "../../handlers/policies/diagnosis/what-helps.ts";
-import { tooFewVoters, votesNeeded } from "../../handlers/policies/failover/missing-voters.ts";
-import { findMaster } from "../../handlers/policies/find-master.ts";
+import { withRolloutHelp } from "../../handlers/decide/diagnosis/what-helps.ts";
+import { tooFewVoters, votesNeeded } from "../../handlers/decide/failover/missing-voters.ts";
+import { findMaster } from "../../handlers/decide/find-master.ts";
 import { redisUp, voters } from "../../model/members.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { INJECTED } from "../../model/names.ts";

@@ -1,6 +1,6 @@
 /** One simulated group with its environment. Faults and invariants read its state here. */
 
-import { serviceFact } from "../../handlers/service/service-fact.ts";
+import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
 import { isRunning, parseRestoration } from "../../model/archive/restore.ts";
 import type { MasterRecord } from "../../model/facts.ts";

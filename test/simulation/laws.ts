@@ -30,7 +30,7 @@ export interface Breach {
 const VOTED_LATELY_MS = 8000;
 /**
  * The longest time in ms for which a server may stay paused. The limit covers the worst case: the preStop hook holds
- * the writes for 25 s. A hold (handlers/model/hold.ts) has no limit during faults; INV3 checks that it ends after them.
+ * the writes for 25 s. A hold (handlers/decide/rules/hold.ts) has no limit during faults; INV3 checks that it ends after them.
  */
 const MAX_PAUSE_MS = 40_000;
 /** After the loss of a node, the time in ms within which the group must have a master that takes writes. */

@@ -2,16 +2,16 @@
 import { change, type Mutant } from "./mutant.ts";
 
 const STANDING = "test/simulation/cluster/standing.ts";
-const STEPPED_DOWN = "handlers/policies/failover/stepped-down.ts";
-const WITHOUT_COPY = "handlers/policies/replication/without-replica.ts";
-const SENTINELS = "handlers/policies/sentinels/sentinels.ts";
+const STEPPED_DOWN = "handlers/decide/failover/stepped-down.ts";
+const WITHOUT_COPY = "handlers/decide/replication/without-replica.ts";
+const SENTINELS = "handlers/decide/sentinels/sentinels.ts";
 
 export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
   {
     name: "the quorum falls as soon as pods are gone",
     law: "one sentinel does not replace a master that its peers reach",
     plan: "peers-of-cut-off-sentinel-are-deleted.json",
-    changes: [change("handlers/model/sentinel-settings.ts", "Math.max(wanted.quorum, kept)", "wanted.quorum")],
+    changes: [change("handlers/decide/rules/sentinel-settings.ts", "Math.max(wanted.quorum, kept)", "wanted.quorum")],
   },
   {
     name: "a pod that has never started has a vote",
@@ -25,7 +25,7 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     plan: "stranger-gets-address-while-sentinel-hangs.json",
     changes: [
       change(
-        "handlers/policies/sentinels/freed-addresses.ts",
+        "handlers/decide/sentinels/freed-addresses.ts",
         "if (link === undefined) return true;",
         "if (link === undefined) return false;",
       ),

@@ -9,20 +9,20 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "a recovery ignores the archive",
     law: "a group with an archive does not start empty",
     needs: "archive",
-    changes: [change("handlers/policies/archive/start.ts", "inArchive(facts, candidate, waitedMs);", '"none";')],
+    changes: [change("handlers/decide/archive/start.ts", "inArchive(facts, candidate, waitedMs);", '"none";')],
   },
   {
     name: "a replay of the archive ends with its base",
     law: "partly played data does not become master",
     needs: "archive",
-    changes: [change("handlers/policies/archive/player.ts", 'replay?.stage === "done"', 'replay?.stage === "playing"')],
+    changes: [change("handlers/decide/archive/player.ts", 'replay?.stage === "done"', 'replay?.stage === "playing"')],
   },
   {
     name: "the pod of a lost node counts for ever",
     law: "a group becomes whole again after a loss",
     needs: "lost node",
     plan: "nodes-lost-one-after-another.json",
-    changes: [change("handlers/policies/sentinels/lost-pods.ts", "withMajority(context, stuck)", "NOTHING")],
+    changes: [change("handlers/decide/sentinels/lost-pods.ts", "withMajority(context, stuck)", "NOTHING")],
   },
   {
     name: "the guard pauses too late",
@@ -52,7 +52,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "selector-merged-once.json",
     changes: [
       change(
-        "handlers/model/master-selector.ts",
+        "handlers/decide/rules/master-selector.ts",
         "present.filter(([key, value]) => wanted[key] !== value)",
         "present.filter(([key, value]) => key in wanted && wanted[key] !== value)",
       ),
@@ -75,14 +75,14 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "the group starts empty beside a plain Redis",
     law: "the data of a plain Redis is copied first",
     needs: "adoption",
-    changes: [change("handlers/policies/adoption/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
+    changes: [change("handlers/decide/adoption/adopt.ts", "if (source === undefined) return NOTHING;", "return NOTHING;")],
   },
   {
     name: "a plain Redis stays a replica",
     law: "after an interrupted release the plain Redis takes writes",
     needs: "release",
     plan: "old-master-killed-during-release.json",
-    changes: [change("handlers/owned/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, outsiders);", "")],
+    changes: [change("handlers/abandoned-services.ts", "await promotePlainReplicas(service, record.ip, outsiders);", "")],
   },
   {
     name: "the Secret is read only once",
@@ -110,7 +110,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
         "() => { const to = this.#options.endpoint; to.silences = (to.silences ?? 0) + 1; this.#trySecond(); }, CONNECTION.trySecondAfterMs",
       ),
       change(
-        "handlers/policies/failover/proof.ts",
+        "handlers/decide/failover/proof.ts",
         "?? handedOver(member, begun);",
         '?? handedOver(member, begun) ?? (member?.redis?.forMs > 3_600_000 ? "often silent" : undefined);',
       ),
@@ -123,7 +123,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "node-with-two-of-five-cut-off.json",
     changes: [
       change(
-        "handlers/policies/replication/attach.ts",
+        "handlers/decide/replication/attach.ts",
         "redisMembers(facts).filter((member) => counts(member, found.member)).length",
         "new Set(redisMembers(facts).filter((member) => counts(member, found.member)).map(({ pod }) => pod.node)).size",
       ),
@@ -138,7 +138,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     plan: "outage-with-slow-disks.json",
     changes: [
       change(
-        "handlers/policies/recovery/recover.ts",
+        "handlers/decide/recovery/recover.ts",
         "if (loading.length === 0 ||",
         "if (loading.every(({ redis }) => Date.now() - redis.report.bootedAt >= 3000) ||",
       ),
@@ -149,13 +149,13 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     law: "an empty dataset is data",
     needs: "queue",
     plan: "worked-off-queue-is-scaled-to-zero.json",
-    changes: [change("handlers/policies/recovery/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
+    changes: [change("handlers/decide/recovery/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
   },
   {
     name: "a backup counts as the files of a replica",
     law: "data that was put back is not overwritten",
     plan: "backup-is-copied-into-emptied-group.json",
-    changes: [change("handlers/policies/recovery/outage.ts", "bestPutBack(facts) ?? freshest", "freshest")],
+    changes: [change("handlers/decide/recovery/outage.ts", "bestPutBack(facts) ?? freshest", "freshest")],
   },
   {
     name: "a group has all pods of its namespace",

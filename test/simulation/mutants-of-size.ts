@@ -7,7 +7,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the role moves by plan only to a server with complete files",
     needs: "large dataset",
     plan: "master-without-append-only-file.json",
-    changes: [change("handlers/policies/failover/successor.ts", "onDisk.length === 0 && masterEnds ? able : onDisk", "able")],
+    changes: [change("handlers/decide/failover/successor.ts", "onDisk.length === 0 && masterEnds ? able : onDisk", "able")],
   },
   {
     name: "size: the first rewrite counts as a usual one",
@@ -21,7 +21,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "a roll-out keeps a pod with complete files",
     needs: "large dataset",
     plan: "rollout-with-slow-rewrites.json",
-    changes: [change("handlers/policies/routing/marks.ts", 'state === "in-memory" && member.pod.inSync !== true', "false")],
+    changes: [change("handlers/decide/routing/marks.ts", 'state === "in-memory" && member.pod.inSync !== true', "false")],
   },
   {
     name: "size: replicas that load count as copies",
@@ -30,7 +30,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     plan: "replicas-count-while-they-load.json",
     changes: [
       change(
-        "handlers/policies/replication/replica-count.ts",
+        "handlers/decide/replication/replica-count.ts",
         "isShort ? needed + replicasInCopy(facts, master) : needed",
         "needed",
       ),
@@ -41,7 +41,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the newest files are used after an outage",
     needs: "large dataset",
     plan: "outage-after-failover-to-unfinished-file.json",
-    changes: [change("handlers/policies/recovery/rank-for-recovery.ts", "!lacksWritesAsMaster(one, record)", "true")],
+    changes: [change("handlers/decide/recovery/rank-for-recovery.ts", "!lacksWritesAsMaster(one, record)", "true")],
   },
   {
     name: "size: a replica counts before it has acknowledged an offset",
@@ -55,7 +55,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "no copy gets a server killed",
     needs: "large dataset",
     plan: "adoption-at-memory-limit.json",
-    changes: [change("handlers/policies/full-syncs/in-adoption.ts", "mustBegin && mayFill(syncS, source, observed)", "false")],
+    changes: [change("handlers/decide/full-syncs/in-adoption.ts", "mustBegin && mayFill(syncS, source, observed)", "false")],
   },
   {
     name: "size: a copy is not aborted",
@@ -63,7 +63,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     needs: "large dataset",
     plan: "slow-fill-without-guard.json",
     changes: [
-      change("handlers/policies/full-syncs/supervise.ts", "const isTooLarge = ips.length > 0 &&", "const isTooLarge = false &&"),
+      change("handlers/decide/full-syncs/supervise.ts", "const isTooLarge = ips.length > 0 &&", "const isTooLarge = false &&"),
     ],
   },
   {
@@ -71,28 +71,28 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "a group whose own save fits becomes whole",
     needs: "large dataset",
     plan: "full-cache-gets-replica.json",
-    changes: [change("handlers/policies/full-syncs/room.ts", "left < Math.min(taken / 3, 2 * growthBytes)", "left < 4 * taken")],
+    changes: [change("handlers/decide/full-syncs/room.ts", "left < Math.min(taken / 3, 2 * growthBytes)", "left < 4 * taken")],
   },
   {
     name: "size: an emptied plain Redis is adopted",
     law: "a source that comes back empty halts the adoption",
     needs: "large dataset",
     plan: "plain-redis-comes-back-empty.json",
-    changes: [change("handlers/policies/adoption/emptied-source.ts", "KEPT_SHARE = 0.5;", "KEPT_SHARE = 0;")],
+    changes: [change("handlers/decide/adoption/emptied-source.ts", "KEPT_SHARE = 0.5;", "KEPT_SHARE = 0;")],
   },
   {
     name: "size: an adoption does not wait for the append-only file",
     law: "the role moves by plan only to a server with complete files",
     needs: "large dataset",
     plan: "adoption-with-slow-rewrite.json",
-    changes: [change("handlers/policies/adoption/adopt.ts", 'dataState(successor.redis) !== "on-disk"', "false")],
+    changes: [change("handlers/decide/adoption/adopt.ts", 'dataState(successor.redis) !== "on-disk"', "false")],
   },
   {
     name: "size: the last pod may end before its copy",
     law: "the last complete copy never ends for an unfinished one",
     needs: "large dataset",
     plan: "way-back-with-slow-copy.json",
-    changes: [change("handlers/policies/adoption/last-pod.ts", "mark(hasAllData(successor, found, memory.offsets) &&", "mark(")],
+    changes: [change("handlers/decide/adoption/last-pod.ts", "mark(hasAllData(successor, found, memory.offsets) &&", "mark(")],
   },
   {
     name: "size: the webhook lets the last pod go",
@@ -106,7 +106,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the role moves by plan only to a server with complete files",
     needs: "large dataset",
     plan: "adoption-with-slow-rewrite.json",
-    changes: [change("handlers/policies/adoption/last-pod.ts", '=== "on-disk"', '!== "incomplete"')],
+    changes: [change("handlers/decide/adoption/last-pod.ts", '=== "on-disk"', '!== "incomplete"')],
   },
   {
     name: "size: the model of preStop waits although no pod stays",

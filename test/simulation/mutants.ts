@@ -61,7 +61,7 @@ export const MUTANTS: readonly Mutant[] = [
       ),
       // Also disable the policy `fence`. It would demote the second master in the next round, and so hide the mutant.
       change(
-        "handlers/policies/failover/fence.ts",
+        "handlers/decide/failover/fence.ts",
         "if (others.length === 0) return NOTHING;",
         "if (others.length >= 0) return NOTHING;",
       ),
@@ -103,7 +103,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "a pause ends whatever the sentinels say",
     law: "a replaced master stays paused",
-    changes: [change("handlers/model/hold.ts", "if (isReplica) return undefined;", "return undefined;")],
+    changes: [change("handlers/decide/rules/hold.ts", "if (isReplica) return undefined;", "return undefined;")],
   },
   {
     name: "a timeout counts as proof",
@@ -111,7 +111,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "master-busy-for-a-moment.json",
     changes: [
       change(
-        "handlers/policies/failover/proof.ts",
+        "handlers/decide/failover/proof.ts",
         "?? handedOver(member, begun);",
         '?? handedOver(member, begun) ?? (member?.redis?.state === "up" ? undefined : "silent");',
       ),
@@ -129,7 +129,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "cut-off-master-is-reached-by-handlers.json",
     changes: [
       change(
-        "handlers/policies/find-master.ts",
+        "handlers/decide/find-master.ts",
         "Math.max(...named.map((one) => one.epoch))",
         "Math.min(...named.map((one) => one.epoch))",
       ),
@@ -138,7 +138,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the role is not checked",
     law: "a master must confirm its role",
-    changes: [change("handlers/policies/find-master.ts", 'up.redis.role === "master" && !up.redis.loading', "!up.redis.loading")],
+    changes: [change("handlers/decide/find-master.ts", 'up.redis.role === "master" && !up.redis.loading', "!up.redis.loading")],
   },
   {
     name: "no votes are needed",
@@ -147,7 +147,7 @@ export const MUTANTS: readonly Mutant[] = [
     changes: [
       // Disable the vote count, and also the earlier check for enough voters. That check would hide the mutant.
       change("handlers/act/votes.ts", "if (granted >= needed)", "if (granted >= 0)"),
-      change("handlers/policies/failover/failover.ts", "if (watching.length < votes) return", "if (watching.length < 1) return"),
+      change("handlers/decide/failover/failover.ts", "if (watching.length < votes) return", "if (watching.length < 1) return"),
     ],
   },
   {
@@ -156,7 +156,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "lost-demotion.json",
     changes: [
       change(
-        "handlers/policies/failover/fence.ts",
+        "handlers/decide/failover/fence.ts",
         "if (others.length === 0) return NOTHING;",
         "if (others.length >= 0) return NOTHING;",
       ),
@@ -165,7 +165,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: "the confirmed master is demoted",
     law: "only a master that no sentinel names is demoted",
-    changes: [change("handlers/policies/failover/fence.ts", "member !== found.member", "member === found.member")],
+    changes: [change("handlers/decide/failover/fence.ts", "member !== found.member", "member === found.member")],
   },
   {
     name: "a Redis without a master starts as one",
@@ -189,7 +189,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "deleted-pod-has-newest-data.json",
     changes: [
       change(
-        "handlers/policies/recovery/rank-for-recovery.ts",
+        "handlers/decide/recovery/rank-for-recovery.ts",
         "(right[index] ?? 0) - (left[index] ?? 0)",
         "(left[index] ?? 0) - (right[index] ?? 0)",
       ),
@@ -200,7 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "each sentinel has its own identity",
     changes: [
       change(
-        "handlers/policies/sentinels/sentinels.ts",
+        "handlers/decide/sentinels/sentinels.ts",
         "while (taken.has(slot)) slot += 1;\n    taken.add(slot);",
         "taken.add(slot);",
       ),
@@ -211,7 +211,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "every sentinel monitors the master",
     changes: [
       change(
-        "handlers/policies/sentinels/sentinels.ts",
+        "handlers/decide/sentinels/sentinels.ts",
         'actions.push({ kind: "monitor", member, master: found.address, settings: wanted, replace: false });',
         "continue;",
       ),
@@ -234,7 +234,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "route first",
     changes: [
       change(
-        "handlers/model/route-patch.ts",
+        "handlers/decide/rules/route-patch.ts",
         "selector: selectorPatch(facts.group.cluster, pod.instance, service.selector, ownKeys(service, pod)),",
         "selector: service.selector,",
       ),
@@ -264,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "replicas follow the confirmed master",
     changes: [
       change(
-        "handlers/policies/replication/attach.ts",
+        "handlers/decide/replication/attach.ts",
         '.map(({ member }) => ({ kind: "attach", member, master: found.address }));',
         '.map(({ member }) => ({ kind: "attach", member, master: { ip: "10.9.9.9", port: 6379 } }));',
       ),
@@ -278,12 +278,12 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "lag-then-two-deaths.json",
     changes: [
       change(
-        "handlers/policies/failover/successor.ts",
+        "handlers/decide/failover/successor.ts",
         'if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;\n  return replid === "" || hasReplid(redis, replid);',
         'return redis.role === "replica";',
       ),
       change(
-        "handlers/policies/failover/successor.ts",
+        "handlers/decide/failover/successor.ts",
         "one.redis.linkDownMs <= lostFor + FAILOVER.staleReplicaMs",
         "one.redis.offset >= 0",
       ),
@@ -296,7 +296,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "master-dies-as-freshest-replica-copies.json",
     changes: [
       change(
-        "handlers/policies/failover/successor.ts",
+        "handlers/decide/failover/successor.ts",
         "redis.loading || redis.offset <= NO_OFFSET",
         "redis.loading || redis.syncing || redis.offset <= NO_OFFSET",
       ),
@@ -316,7 +316,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "labels show the role",
     changes: [
       change(
-        "handlers/policies/routing/marks.ts",
+        "handlers/decide/routing/marks.ts",
         'member === found.member ? "master" : "replica"',
         'member === found.member ? "replica" : "master"',
       ),
@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
     law: "there is exactly one first master",
     changes: [
       change(
-        "handlers/policies/recovery/bootstrap.ts",
+        "handlers/decide/recovery/bootstrap.ts",
         "if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);",
         "if (up[0] !== undefined) return promoteFirst(context, up[facts.at % up.length] ?? up[0]);",
       ),

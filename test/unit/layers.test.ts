@@ -54,7 +54,7 @@ test("each folder imports only what docs/reference/source-folders.md allows", ()
   const imports = IMPORTS.filter(({ file }) => PRODUCT.includes(file));
   expect(imports.length).toBeGreaterThan(PRODUCT.length);
   const forbidden = imports.filter(({ file, imported }) => {
-    const shared = file.startsWith("handlers/") ? ["model/", "handlers/model/"] : ["model/"];
+    const shared = file.startsWith("handlers/") ? ["model/", "handlers/decide/rules/"] : ["model/"];
     const allowed = [folderOf(file), ...shared, ...(RULES.get(folderOf(file)) ?? [])];
     return !allowed.some((path) => imported.startsWith(path));
   });
@@ -62,7 +62,7 @@ test("each folder imports only what docs/reference/source-folders.md allows", ()
 });
 
 test("the table allows no import between watch/, policies/ and act/", () => {
-  const folders = ["handlers/watch/", "handlers/policies/", "handlers/act/"];
+  const folders = ["handlers/observe/watch/", "handlers/decide/", "handlers/act/"];
   const overlaps = (path: string): boolean => folders.some((folder) => path.startsWith(folder) || folder.startsWith(path));
   expect(folders.map((folder) => RULES.get(folder)?.filter(overlaps))).toEqual([[], [], []]);
 });
@@ -74,7 +74,7 @@ test("handlers/ has floors: only the manager imports the loop, and the shared pa
     );
   expect([...importersOf("handlers/group/")]).toEqual(["handlers/manager.ts"]);
   const above = new Set([...importersOf("handlers/shared/")].map(folderOf));
-  expect([...above]).toEqual(expect.arrayContaining(["handlers/secrets/", "handlers/owned/", "handlers/lookups/"]));
+  expect([...above]).toEqual(expect.arrayContaining(["handlers/secrets/", "handlers/act/objects/", "handlers/observe/lookups/"]));
   const ofShared = IMPORTS.filter(({ file }) => file.startsWith("handlers/shared/"));
   expect(ofShared.filter(({ imported }) => above.has(folderOf(imported)))).toEqual([]);
 });
@@ -89,9 +89,9 @@ test("handlers read the machine's clock only to compare it with times of objects
     "handlers/act/keep-timeline.ts",
     "handlers/failed-creates.ts",
     "handlers/group/observer.ts",
-    "handlers/pool/keeper.ts",
+    "handlers/act/claims/keeper.ts",
     "handlers/secrets/certificates.ts",
-    "handlers/watch/workload-refs.ts",
+    "handlers/observe/watch/workload-refs.ts",
   ]);
 });
 
@@ -99,5 +99,5 @@ test("one file of the handlers reads workloads, and one writes them", () => {
   const namesWorkload = (file: string): boolean =>
     /PATH\.(deployments|statefulSets|replicaSets)\b/.test(readFileSync(join(ROOT, file), "utf8"));
   const files = FILES.filter((file) => file.startsWith("handlers/") && namesWorkload(file));
-  expect(files.sort()).toEqual(["handlers/act/deployments.ts", "handlers/lookups/workloads.ts"]);
+  expect(files.sort()).toEqual(["handlers/act/deployments.ts", "handlers/observe/lookups/workloads.ts"]);
 });

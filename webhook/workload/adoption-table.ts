@@ -115,6 +115,6 @@ function classifyServers(
   if (workload.kind === "Deployment") return settings.role === "replica" || replicates ? "replicated" : "independent";
   // A StatefulSet ends its last pod first. That is safe only if the pod is a replica, or keeps its data on a volume.
   // The handlers recognize such a replica by comparing it with another one, so they need three pods (`wasReplica` in
-  // handlers/policies/adoption/adopt.ts).
+  // handlers/decide/adoption/adopt.ts).
   return oldReplicas >= 3 && (oldStorage.hasClaimTemplates || replicates) ? "replicated" : "independent";
 }

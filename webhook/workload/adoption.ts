@@ -249,6 +249,6 @@ function describeEffects(beginning: Beginning): Contribution {
   return { warnings };
 }
 
-/** The webhook cannot see Services. The handlers look for one (handlers/owned/existing-service.ts). */
+/** The webhook cannot see Services. The handlers look for one (handlers/act/objects/existing-service.ts). */
 const mayTakeService = ({ settings, forbidden }: Beginning): boolean =>
   settings.expose === undefined && !forbidden.has(ANNOTATION.masterService);

@@ -64,7 +64,7 @@ export function newClaimWarnings(change: WorkloadChange, replicas: number): stri
     ? "in the default storage class"
     : `${size === undefined ? "as" : "like"} ${isInline(claims.original) ? "the others" : claims.original}`;
   const kind = settings.claimClass === undefined ? ofDefault : `in the storage class ${settings.claimClass}`;
-  // A PVC can be bound to a node or zone that has a pod already (handlers/pool/choose.ts).
+  // A PVC can be bound to a node or zone that has a pod already (handlers/decide/claims/choose.ts).
   const forSpread = pool !== undefined && replicas > 1 ? ", or more to spread pods over nodes" : "";
   return [`each pod gets its own volume: redis-ha makes ${count} of ${size ?? "the same size"} ${kind}${forSpread}`];
 }

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Limits how the ServiceAccounts of redis-ha can write Secrets, Leases and webhook configurations, in case a token is
 # stolen (docs/security.md). RBAC cannot limit the type or name of a new object, or the fields of an update.
 apiVersion: admissionregistration.k8s.io/v1

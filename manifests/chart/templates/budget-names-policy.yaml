@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Refuses a PodDisruptionBudget with an overlong or unprintable name, which Kubernetes itself allows. The `continue`
 # token of a paginated list contains an object's name. An overlong name or invalid UTF-8 breaks that token, and so
 # breaks pagination for every program that lists the budgets.

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # The cluster-wide rights of the handlers (the Deployment redis-ha-handlers): to see groups, and to write Events about
 # them. A test in test/unit/manifests compares all roles with the source code.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Limits a compromised webhook in namespaces with the label redis-ha.io/dedicated=true (docs/design/isolation.md). The webhook can
 # forge the labels and the owner of a pod, so the policy checks every new pod of such a namespace.
 apiVersion: admissionregistration.k8s.io/v1

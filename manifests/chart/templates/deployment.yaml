@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Runs the admission webhook. A separate Deployment, redis-ha-handlers, manages the groups, so that a fault in one
 # Deployment does not stop the other (docs/design/admission.md).
 apiVersion: apps/v1

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # The handlers' rights in namespaces with groups: to write objects, and to get access to Secrets. By default the role is
 # bound cluster-wide. With manifests/overlays/chosen-namespaces, you bind the role yourself in each namespace.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # The handlers manage no groups in the namespaces below, so their ServiceAccount may write nothing there. Otherwise a
 # stolen token could point the Service of the webhook, or of the cluster's DNS, to another server (docs/security.md).
 apiVersion: admissionregistration.k8s.io/v1
@@ -457,7 +457,7 @@ spec:
         - key: redis-ha.io/instance
           operator: DoesNotExist
 ---
-# The handlers may delete only the EndpointSlices that release 0.4.0 wrote (handlers/service/alias.ts). That release has a
+# The handlers may delete only the EndpointSlices that release 0.4.0 wrote (handlers/observe/services/alias.ts). That release has a
 # policy of the same name, which slows down other people's requests. `kubectl apply` removes nothing, so this one must replace it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

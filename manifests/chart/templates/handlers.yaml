@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Manages the groups. One replica holds the Lease and acts. The other replica watches the groups, ready to take over.
 apiVersion: apps/v1
 kind: Deployment

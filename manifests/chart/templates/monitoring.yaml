@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 {{- if .Values.monitoring.enabled }}
 # A ServiceMonitor would not work, because no Service exposes the metrics port.
 apiVersion: monitoring.coreos.com/v1

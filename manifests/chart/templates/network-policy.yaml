@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 {{- if .Values.networkPolicy.apiServer }}
 {{- $port := (.Values.webhook).port | default 8443 | int }}
 {{- $hostNetwork := (.Values.webhook).hostNetwork | default false }}

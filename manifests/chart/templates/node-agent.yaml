@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 {{- if (.Values.nodeAgent).enabled }}
 # Ends the connections to lost pods of groups, on each node (docs/node-agent.md). docs/security.md explains its privileges.
 apiVersion: v1

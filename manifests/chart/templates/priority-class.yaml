@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Keeps redis-ha from being evicted in favour of other pods. redis-ha has its own class because some providers (GKE)
 # allow system-cluster-critical outside kube-system only with a ResourceQuota.
 apiVersion: scheduling.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # The rights for the Lease of the handlers. `create` cannot be limited to a name, because the API server authorizes the
 # request before it reads the object's name.
 apiVersion: rbac.authorization.k8s.io/v1

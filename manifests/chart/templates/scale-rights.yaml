@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # A request to the subresource `scale` has only the number of pods, so the webhook reads the workload to check it. By
 # default the role is bound cluster-wide. With manifests/overlays/chosen-namespaces, you bind it in each namespace.
 apiVersion: rbac.authorization.k8s.io/v1

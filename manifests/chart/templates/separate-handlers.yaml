@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 {{- if .Values.separateHandlers }}
 {{- if not .Values.onlyNamespaces }}{{ fail "separateHandlers needs onlyNamespaces" }}{{ end }}
 {{- range $namespace := .Values.onlyNamespaces }}

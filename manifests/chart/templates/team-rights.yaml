@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # What a team needs for its groups beyond Kubernetes' role admin: a restore from a file. Bind it in the team's namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # These permissions let the webhook renew its own certificates and the caBundle. It cannot read pods or any other
 # Secret. With cert-manager, the webhook needs no permissions.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,4 +1,4 @@
-{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/chart.ts names. */}}
+{{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # The API server evaluates the matchConditions itself. So objects without a label or annotation of redis-ha are admitted
 # even while redis-ha is down. Annotated objects are refused while redis-ha is down (failurePolicy Fail), so that no pod
 # joins a group without the boot script.

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { DIST } from "../../bundle.ts";
-import { defaultImages } from "../../manifests.ts";
+import { DIST } from "../../bundle/bundle.ts";
+import { release } from "../../bundle/for-image.ts";
+import { defaultImages } from "../../manifests/base.ts";
 import { bootImage, serverImage } from "../../release/images.ts";
 import { writeImage } from "../../release/oci.ts";
-import { release } from "../../release.ts";
 import { cached } from "../build/artifact.ts";
 import { installPackage, installPackages } from "../build/debian.ts";
 import { withLock } from "../lock.ts";

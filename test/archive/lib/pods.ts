@@ -17,7 +17,7 @@ import {
 } from "../../../model/archive/archiver.ts";
 import { ENV } from "../../../model/names.ts";
 import { ARCHIVER_ENV, formatLocation, type StoreLocation } from "../../../model/settings/archive-settings.ts";
-import { bundle } from "../../../scripts/bundle.ts";
+import { bundle } from "../../../scripts/bundle/bundle.ts";
 import { pause, until } from "../../boot/wait.ts";
 import { PATIENCE_MS, type Server, type ServerOptions, Servers } from "./redis.ts";
 import type { StoreServer } from "./stores.ts";

@@ -1,5 +1,5 @@
 /** Combines the answers of real servers with stand-ins for the objects of Kubernetes, and lets the policies decide. */
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import type { GroupFacts, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { expand } from "../../scenarios/expand.ts";

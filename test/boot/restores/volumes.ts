@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { redisFact } from "../../../handlers/observe/replies.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import type { Pod } from "../pod.ts";
 import { Running } from "../running.ts";

@@ -1,7 +1,7 @@
 /** Runs the program `redis-ha` as a user does: the bundled program with the kubeconfig of a test cluster. */
 import { join } from "node:path";
 import { env, execPath } from "node:process";
-import { DIST, PROGRAM } from "../../../scripts/bundle.ts";
+import { DIST, PROGRAM } from "../../../scripts/bundle/bundle.ts";
 import { kubeconfigPath } from "../../../scripts/cluster/cluster.ts";
 import { type RunResult, run } from "../../../scripts/cluster/process.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { aroundAll, expect } from "vitest";
 import { withLock } from "../../../scripts/cluster/lock.ts";
 import { CACHE } from "../../../scripts/cluster/paths.ts";
-import { runsAlone } from "../../../scripts/file-order.ts";
+import { runsAlone } from "../../../scripts/testing/file-order.ts";
 import { allClusters } from "./clusters.ts";
 
 /** The maximum time that a test file waits for the test files that run in other clusters, in ms. */

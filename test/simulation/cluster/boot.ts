@@ -3,8 +3,8 @@
  * `Watcher` have the names of the functions in watch.sh and lib.sh.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { HELD, MAX_LAG } from "../../../handlers/model/hold.ts";
-import { flatFields } from "../../../handlers/observe/replies.ts";
+import { HELD, MAX_LAG } from "../../../handlers/decide/rules/hold.ts";
+import { flatFields } from "../../../handlers/observe/servers/replies.ts";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../../model/servers/guard.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";

@@ -1,6 +1,6 @@
 /** Simulates the processes in a pod's containers: the shell scripts of redis-ha, Redis and the sentinel. */
 
-import { sentinelIdOf } from "../../../handlers/policies/sentinels/sentinel-identity.ts";
+import { sentinelIdOf } from "../../../handlers/decide/sentinels/sentinel-identity.ts";
 import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
 import { parseSettings } from "../../../model/settings/settings.ts";
 import { SimArchiver } from "../servers/archiver.ts";

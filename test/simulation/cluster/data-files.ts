@@ -1,6 +1,6 @@
 /** Models docker/boot/data.sh: which of its files a starting server loads. */
-import { HELD, MAX_LAG } from "../../../handlers/model/hold.ts";
-import { STOP_MARK, STOP_PARAMETER } from "../../../handlers/model/stopping.ts";
+import { HELD, MAX_LAG } from "../../../handlers/decide/rules/hold.ts";
+import { STOP_MARK, STOP_PARAMETER } from "../../../handlers/decide/rules/stopping.ts";
 import type { Disk } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";
 

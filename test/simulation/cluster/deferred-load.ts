@@ -1,7 +1,7 @@
 /** Models docker/boot/deferred-load.sh. Only a large dataset is slow enough to load. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { RESTARTS_TO_LOAD } from "../../../handlers/model/deferred-load.ts";
-import { infoFields } from "../../../handlers/observe/replies.ts";
+import { RESTARTS_TO_LOAD } from "../../../handlers/decide/rules/deferred-load.ts";
+import { infoFields } from "../../../handlers/observe/servers/replies.ts";
 import { REDIS_PORT } from "../../../model/names.ts";
 import type { Disk } from "../servers/data.ts";
 import type { RedisServer } from "../servers/redis.ts";

@@ -3,7 +3,7 @@
  * save. The functions have the names of those in the script. A simulated save never fails.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isStopMark, STOP_MARK, STOP_PARAMETER } from "../../../handlers/model/stopping.ts";
+import { isStopMark, STOP_MARK, STOP_PARAMETER } from "../../../handlers/decide/rules/stopping.ts";
 import { REDIS_PORT } from "../../../model/names.ts";
 import { call, info, infoValue } from "./answers.ts";
 import type { Pod } from "./boot.ts";

@@ -1,6 +1,6 @@
 /** Simulates docker/boot/guard-task, the script that the guard (guard.ts) runs. It also has the guard's pause. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { infoFields } from "../../../handlers/observe/replies.ts";
+import { infoFields } from "../../../handlers/observe/servers/replies.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD } from "../../../model/timing.ts";
 import type { RedisServer } from "../servers/redis.ts";

@@ -1,5 +1,5 @@
 /** Models docker/boot/hold.sh. The rules are the handlers' own; test/boot/hold.test.ts shows that the script has the same. */
-import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../../../handlers/model/hold.ts";
+import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../../../handlers/decide/rules/hold.ts";
 import { REDIS_PORT } from "../../../model/names.ts";
 import { TRANSFER } from "../../../model/timing.ts";
 import { type Asker, askEach, call, info, replicasOf, roleOf } from "./answers.ts";

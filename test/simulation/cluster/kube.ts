@@ -3,7 +3,7 @@
  * to the simulated API server.
  */
 
-import { ARGO_API } from "../../../handlers/lookups/argo-applications.ts";
+import { ARGO_API } from "../../../handlers/observe/lookups/argo-applications.ts";
 import type { Kube, KubeRequest, Query, RequestOptions } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { LineStream } from "../../../kube/stream.ts";

@@ -2,7 +2,7 @@
  * Stand-ins for versions of Sentinel that refuse the hello message of redis-ha. Also answers the handlers' check of the
  * hello, whose made-up master the model of Sentinel cannot watch.
  */
-import { CHECK_NAME } from "../../../handlers/observe/hello-check.ts";
+import { CHECK_NAME } from "../../../handlers/observe/servers/hello-check.ts";
 import { Random } from "../world/random.ts";
 import type { World } from "../world/world.ts";
 import { error } from "./protocol.ts";

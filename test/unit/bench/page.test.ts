@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { replaceBetween } from "../../../scripts/markdown.ts";
+import { replaceBetween } from "../../../scripts/site/markdown.ts";
 
 const PAGE = new URL("../../../docs/measurements.md", import.meta.url);
 const END = "<!-- end of results -->";

@@ -4,8 +4,8 @@ import { type AddressInfo, connect } from "node:net";
 import type { FastifyInstance } from "fastify";
 import { expect, test } from "vitest";
 import { cacheAnswer, createAdmin, mayBeRebound } from "../../../cli/serve/admin.ts";
-import { createNews } from "../../../page/server/news.ts";
-import type { PageSource } from "../../../page/server/server-sent-events.ts";
+import { createNews } from "../../../handlers/page/server/news.ts";
+import type { PageSource } from "../../../handlers/page/server/server-sent-events.ts";
 import { createMetrics } from "../../../report/metrics.ts";
 
 async function serveAdmin(groups: readonly unknown[] = [], idleMs = 10_000): Promise<{ admin: FastifyInstance; port: number }> {

@@ -5,9 +5,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { createPodProxy } from "../../../cli/dashboard/dashboard-proxy.ts";
 import { type Dashboard, startDashboard } from "../../../cli/dashboard/dashboard-server.ts";
 import { portOf } from "../../../cli/serve/listen.ts";
+import { PAGE_FILES } from "../../../handlers/page/server/page-paths.ts";
+import { CONTENT_SECURITY_POLICY, servePage } from "../../../handlers/page/server/routes.ts";
 import { connectKube, type Kube } from "../../../kube/client.ts";
-import { PAGE_FILES } from "../../../page/server/page-paths.ts";
-import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
 import { sampleFeed } from "../../page/feed.ts";
 import { standInForPortForward } from "../kube/port-forward-stand-in.ts";
 

@@ -10,7 +10,7 @@ import { consequences } from "../../../cli/install/uninstall-command.ts";
 import { createProgram } from "../../../cli/program.ts";
 import type { PrintedGroup } from "../../../cli/status/printed.ts";
 import { userCommands } from "../../../cli/user-commands.ts";
-import { installObjects } from "../../../scripts/manifests.ts";
+import { installObjects } from "../../../scripts/manifests/base.ts";
 
 describe("the manifests of this version", () => {
   test("manifests/install.yaml is the base with the images of the default overlay (after a change: npm run manifests)", () => {

@@ -12,7 +12,7 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { Metafile } from "esbuild";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { buildProgram, PROGRAM } from "../../../scripts/bundle.ts";
+import { buildProgram, PROGRAM } from "../../../scripts/bundle/bundle.ts";
 import { type Authority, createAuthority } from "../webhook/certificate.ts";
 
 interface Seen {

@@ -5,7 +5,7 @@ import type { PrintedGroup } from "../../../cli/status/printed.ts";
 import { printedGroup } from "../../../cli/status/read.ts";
 import { renderGroup, renderList } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import type { Pod, Service } from "../../../kube/types.ts";
 import { freshMemory } from "../../../model/memory.ts";

@@ -1,8 +1,8 @@
 /** The conditions on the master Service, from the handlers that write them to a team's `status`, with a stand-in API server. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { readStatus } from "../../../cli/status/read.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { Conditions } from "../../../handlers/group/conditions.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { freshMemory } from "../../../model/memory.ts";

@@ -1,8 +1,8 @@
 /** What the tests and the cluster make of other machines than this one. */
 import { expect, test } from "vitest";
 import { hierarchies } from "../../../scripts/cluster/cgroups.ts";
-import { chooseStages } from "../../../scripts/stage-choice.ts";
-import { STAGES } from "../../../scripts/stages.ts";
+import { chooseStages } from "../../../scripts/testing/stage-choice.ts";
+import { STAGES } from "../../../scripts/testing/stages.ts";
 
 const NEEDS = new Map(["unit", "boot", "cluster"].map((name) => [name, STAGES[name].needs ?? []]));
 const lacking =

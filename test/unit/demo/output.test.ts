@@ -1,7 +1,7 @@
 import { stderr } from "node:process";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { noticedRows } from "../../../demo/noticed.ts";
 import { step } from "../../../scripts/cluster/progress.ts";
+import { noticedRows } from "../../../scripts/demo/noticed.ts";
 
 function progressLines() {
   const write = vi.spyOn(stderr, "write").mockReturnValue(true);

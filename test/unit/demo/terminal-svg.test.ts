@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { terminalSvg } from "../../../demo/terminal-svg.ts";
+import { terminalSvg } from "../../../scripts/demo/terminal-svg.ts";
 
 test("the picture has the colours, escapes markup, and shortens only long pauses", () => {
   const svg = terminalSvg("demo", [

@@ -6,15 +6,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
-import { type DemoCluster, startFirst } from "../../../demo/ways.ts";
+import { type DemoCluster, startFirst } from "../../../scripts/demo/ways.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-test-ways-"));
 const [bin, usersConfig] = [join(folder, "bin"), join(folder, "kubeconfig")];
 vi.stubEnv("XDG_CACHE_HOME", folder);
 // Do not build a release, because other tests read dist/ at the same time.
-vi.mock("../../../scripts/release.ts", () => ({ release: async () => [] }));
-const { dockerCluster } = await import("../../../demo/docker-cluster.ts");
-const { namedCluster } = await import("../../../demo/named-cluster.ts");
+vi.mock("../../../scripts/bundle/for-image.ts", () => ({ release: async () => [] }));
+const { dockerCluster } = await import("../../../scripts/demo/docker-cluster.ts");
+const { namedCluster } = await import("../../../scripts/demo/named-cluster.ts");
 
 let printed: string[];
 

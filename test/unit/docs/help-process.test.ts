@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
-import { ROOT } from "../../../scripts/bundle.ts";
+import { ROOT } from "../../../scripts/bundle/bundle.ts";
 import { run } from "../../../scripts/cluster/process.ts";
 
 const script = (command: string) => run("sh", ["-c", command], { cwd: ROOT, timeoutMs: 60_000 });

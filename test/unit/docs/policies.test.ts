@@ -1,4 +1,4 @@
-/** docs/reference/policies.md lists the policies as handlers/policies/order.ts does: the same rows, in the same order. */
+/** docs/reference/policies.md lists the policies as handlers/decide/order.ts does: the same rows, in the same order. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { PAGE, withPolicyTables } from "../../../scripts/site/policy-tables.ts";

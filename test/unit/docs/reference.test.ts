@@ -1,7 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ROOT } from "../../../scripts/bundle.ts";
+import { ROOT } from "../../../scripts/bundle/bundle.ts";
 import { FOLDER, PAGES } from "../../../scripts/site/reference.ts";
 
 const stored = (name: string) => readFileSync(new URL(name, FOLDER), "utf8");

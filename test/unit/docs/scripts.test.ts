@@ -2,9 +2,9 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
-import { ROOT } from "../../../scripts/bundle.ts";
+import { ROOT } from "../../../scripts/bundle/bundle.ts";
 import { run } from "../../../scripts/cluster/process.ts";
-import { SUITES } from "../../../scripts/suite.ts";
+import { SUITES } from "../../../scripts/testing/suite.ts";
 
 test("each npm script and each suite that a page, the workflow or package.json names exists", () => {
   const files = globSync(
@@ -30,6 +30,6 @@ test("the files of each suite exist", () => {
 });
 
 test("a suite gets the further arguments, and its failure is the exit code", async () => {
-  const running = run(process.execPath, ["scripts/suite.ts", "mutants", "--no-such-option"], { cwd: ROOT });
+  const running = run(process.execPath, ["scripts/testing/suite.ts", "mutants", "--no-such-option"], { cwd: ROOT });
   await expect(running).rejects.toThrow("ERR_PARSE_ARGS_UNKNOWN_OPTION");
 });

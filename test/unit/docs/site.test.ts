@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ROOT } from "../../../scripts/bundle.ts";
+import { ROOT } from "../../../scripts/bundle/bundle.ts";
 import { CONTENTS, type Files, sidebarOf, sitePage, sitePath } from "../../../scripts/site/pages.ts";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");

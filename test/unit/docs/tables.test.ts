@@ -1,6 +1,6 @@
 /**
  * Checks that no Markdown table is too wide for a normal window. To split a table, see `splitTable` in
- * scripts/markdown.ts.
+ * scripts/site/markdown.ts.
  */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";

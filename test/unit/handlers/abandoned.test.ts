@@ -1,7 +1,7 @@
 import { queryObjects } from "node:v8";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { workloadFact } from "../../../handlers/lookups/workloads.ts";
-import { isOutsider, selectorBack, watchAbandoned } from "../../../handlers/owned/abandoned-services.ts";
+import { isOutsider, selectorBack, watchAbandoned } from "../../../handlers/abandoned-services.ts";
+import { workloadFact } from "../../../handlers/observe/lookups/workloads.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, Pod, Service } from "../../../kube/types.ts";
 import { deploymentInName } from "../../../model/workloads/pod-names.ts";

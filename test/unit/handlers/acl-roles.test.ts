@@ -4,8 +4,8 @@
  */
 import { expect, test } from "vitest";
 import { sendUsers } from "../../../handlers/act/copy-users.ts";
-import { parseUsers, unknownKinds } from "../../../handlers/observe/acl-list.ts";
-import { runTimeChanges } from "../../../handlers/observe/command-counts.ts";
+import { parseUsers, unknownKinds } from "../../../handlers/observe/servers/acl-list.ts";
+import { runTimeChanges } from "../../../handlers/observe/servers/command-counts.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
 import { type UserRules, userChanges } from "../../../model/users/acl-users.ts";
 

@@ -3,12 +3,12 @@
  * and must soon stop connecting to it.
  */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { isOutsider } from "../../../handlers/owned/abandoned-services.ts";
+import { isOutsider } from "../../../handlers/abandoned-services.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
+import { addressState } from "../../../handlers/observe/watch/address-state.ts";
+import { outsiderOf } from "../../../handlers/observe/watch/workload-refs.ts";
 import { type AddressState, mayConnect } from "../../../handlers/redis/address-owner.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
-import { addressState } from "../../../handlers/watch/address-state.ts";
-import { outsiderOf } from "../../../handlers/watch/workload-refs.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { PodFact } from "../../../model/facts.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ArchiverReader } from "../../../handlers/observe/archiver-reader.ts";
+import { ArchiverReader } from "../../../handlers/observe/servers/archiver-reader.ts";
 import { archiverInfo } from "../../../model/archive/archiver.ts";
 
 const PATIENT = { timeout: 20_000 };

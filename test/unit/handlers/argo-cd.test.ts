@@ -1,8 +1,8 @@
 /** When redis-ha says that Argo CD stays OutOfSync because of it. The API server is a stand-in. */
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { lookUpArgoCd, readStuckApplications } from "../../../handlers/lookups/argo-applications.ts";
-import { lookUpArgoDrift } from "../../../handlers/lookups/argo-drift.ts";
+import { lookUpArgoCd, readStuckApplications } from "../../../handlers/observe/lookups/argo-applications.ts";
+import { lookUpArgoDrift } from "../../../handlers/observe/lookups/argo-drift.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";

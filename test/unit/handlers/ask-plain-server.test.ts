@@ -1,7 +1,7 @@
 /** Tests with real servers which passwords a plain Redis is found to accept. */
 import { expect, onTestFinished, test } from "vitest";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { askPlainServer } from "../../../handlers/secrets/ask-plain-server.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import { freePort, redisServer, startServer } from "./server.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { nextTryAfterMs, wayOf } from "../../../handlers/policies/failover/attempts.ts";
+import { nextTryAfterMs, wayOf } from "../../../handlers/decide/failover/attempts.ts";
 
 const TIMES = { downAfterMs: 5000, failoverTimeoutMs: 10_000 };
 const DIRECT = { ...TIMES, promotion: "direct" as const };

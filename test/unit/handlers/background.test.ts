@@ -1,7 +1,7 @@
 /** Some actions start a background loop. These loops must not pile up when the same action runs again and again. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import { EndpointsView } from "../../../handlers/service/endpoints-view.ts";
+import { EndpointsView } from "../../../handlers/observe/services/endpoints-view.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
 import { silentLog } from "../../../report/log.ts";

@@ -1,7 +1,7 @@
 /** Tests which pods can move, with a stand-in for the API server. test/e2e/spread.test.ts uses a real one. */
 import { expect, test, vi } from "vitest";
-import { checkMoves } from "../../../handlers/lookups/check-moves.ts";
-import { nodeFact } from "../../../handlers/watch/nodes.ts";
+import { checkMoves } from "../../../handlers/observe/lookups/check-moves.ts";
+import { nodeFact } from "../../../handlers/observe/watch/nodes.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";

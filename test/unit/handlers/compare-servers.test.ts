@@ -1,9 +1,9 @@
 /** Tests how the differences between two servers are sorted, and what a blocked adoption says. */
 import { expect, test } from "vitest";
-import { runTimeChanges } from "../../../handlers/observe/command-counts.ts";
-import { beforeAdoption } from "../../../handlers/policies/adoption/carry-over.ts";
-import { compareServers, type ServerPair } from "../../../handlers/policies/adoption/compare-servers.ts";
-import { serverStart } from "../../../handlers/watch/server-start.ts";
+import { beforeAdoption } from "../../../handlers/decide/adoption/carry-over.ts";
+import { compareServers, type ServerPair } from "../../../handlers/decide/adoption/compare-servers.ts";
+import { runTimeChanges } from "../../../handlers/observe/servers/command-counts.ts";
+import { serverStart } from "../../../handlers/observe/watch/server-start.ts";
 import type { Container } from "../../../kube/types.ts";
 import { asCarriedRecord } from "../../../model/adoption/carried.ts";
 import type { ServerProfile, ServerStart } from "../../../model/adoption/comparison.ts";

@@ -1,11 +1,11 @@
 /** Tests the decisions about full copies over several rounds. The servers are descriptions, one round a second. */
 import { expect, test } from "vitest";
 import { connectionsOf } from "../../../handlers/act/full-syncs.ts";
-import { BACKLOG, BUFFER, beforeTuning, DELAY, DISKLESS } from "../../../handlers/model/sync-tuning.ts";
-import { asTuning, withChange } from "../../../handlers/model/tuning-record.ts";
-import { copyLoadOf } from "../../../handlers/observe/sync-load.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
-import { serverMemory } from "../../../handlers/watch/server-memory.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
+import { BACKLOG, BUFFER, beforeTuning, DELAY, DISKLESS } from "../../../handlers/decide/rules/sync-tuning.ts";
+import { asTuning, withChange } from "../../../handlers/decide/rules/tuning-record.ts";
+import { copyLoadOf } from "../../../handlers/observe/servers/sync-load.ts";
+import { serverMemory } from "../../../handlers/observe/watch/server-memory.ts";
 import type { RedisFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { CopyLoad, Settings, Tuning } from "../../../model/servers/full-syncs.ts";

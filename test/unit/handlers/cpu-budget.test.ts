@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
 import { Link } from "../../../handlers/redis/link.ts";
-import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
+import { connectChargedTls } from "../../../handlers/redis/tls/child/tls-socket.ts";
 import { namespaceTls } from "./tls-process.ts";
 
 const shop = await namespaceTls();

@@ -1,6 +1,6 @@
 /** Which revision a workload rolls out. The API server is a stand-in. */
 import { expect, test } from "vitest";
-import { readCurrentRevision } from "../../../handlers/lookups/current-revision.ts";
+import { readCurrentRevision } from "../../../handlers/observe/lookups/current-revision.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { DeletedGroups } from "../../../handlers/lookups/deleted-groups.ts";
+import { DeletedGroups } from "../../../handlers/observe/lookups/deleted-groups.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { createMetrics, forgetGroup } from "../../../report/metrics.ts";

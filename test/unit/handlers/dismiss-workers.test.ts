@@ -1,7 +1,7 @@
 /** Tests the step for job workers with a stand-in for the server. `npm run clients` runs the real Celery. */
 import { expect, test } from "vitest";
 import { dismissWorkers } from "../../../handlers/act/dismiss-workers.ts";
-import { redisFact } from "../../../handlers/observe/replies.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
 
 test.each([
   [0, undefined],

@@ -1,13 +1,13 @@
 /** Tests when redis-ha creates, corrects and disables a group's PodDisruptionBudget. A user's budget has priority. */
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { budgetFacts } from "../../../handlers/owned/budget-facts.ts";
-import { type BudgetPlan, budgetChanges, budgetSpec, planBudget } from "../../../handlers/owned/disruption-budget.ts";
-import { Reconciler } from "../../../handlers/owned/reconcile.ts";
-import { writeChange } from "../../../handlers/owned/write.ts";
-import type { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { BudgetFacts } from "../../../handlers/shared/object-facts.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import type { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import { Reconciler } from "../../../handlers/act/objects/reconcile.ts";
+import { writeChange } from "../../../handlers/act/objects/write.ts";
+import { type BudgetPlan, budgetChanges, budgetSpec, planBudget } from "../../../handlers/decide/objects/disruption-budget.ts";
+import type { BudgetFacts } from "../../../handlers/decide/objects/object-facts.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
+import { budgetFacts } from "../../../handlers/observe/watch/budget-facts.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../../kube/types.ts";

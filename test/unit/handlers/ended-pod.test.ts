@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 

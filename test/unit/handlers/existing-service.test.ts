@@ -1,8 +1,8 @@
-/** Tests which Service of an adopted workload becomes the master Service (handlers/owned/existing-service.ts). */
+/** Tests which Service of an adopted workload becomes the master Service (handlers/act/objects/existing-service.ts). */
 import { expect, test } from "vitest";
-import { ExistingService, rankServices, withTakenService } from "../../../handlers/owned/existing-service.ts";
-import { servesThrough } from "../../../handlers/owned/other-pods.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import { ExistingService, rankServices, withTakenService } from "../../../handlers/act/objects/existing-service.ts";
+import { servesThrough } from "../../../handlers/observe/services/other-pods.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import type { Pod, Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";

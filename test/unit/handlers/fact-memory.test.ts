@@ -4,8 +4,8 @@
  */
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ReplyMemory } from "../../../handlers/limits/reply-memory.ts";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { sentinelFact } from "../../../handlers/observe/replies.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
+import { sentinelFact } from "../../../handlers/observe/servers/replies.ts";
 import { Link } from "../../../handlers/redis/link.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { MemoryRoom } from "../../../model/limits/memory-room.ts";

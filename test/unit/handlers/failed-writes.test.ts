@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { failedWriteNotices } from "../../../handlers/group/failed-write-notices.ts";
 import { FailedWrites } from "../../../handlers/group/failed-writes.ts";
 import { Schedule } from "../../../handlers/limits/schedule.ts";
-import { lookUpRehearsal } from "../../../handlers/lookups/rehearsal.ts";
+import { lookUpRehearsal } from "../../../handlers/observe/lookups/rehearsal.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { errorFromAnswer, KubeError } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";

@@ -1,9 +1,9 @@
 /** A group whose actions always fail cannot flood the log. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import type { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import type { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { lostBytes, lostText, masterSince } from "../../../handlers/act/fence.ts";
-import { withLastWrite } from "../../../handlers/observe/last-write.ts";
-import { redisFact } from "../../../handlers/observe/replies.ts";
+import { withLastWrite } from "../../../handlers/observe/servers/last-write.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 
 const UNTIL = new Date("2026-01-01T00:00:30Z");

@@ -3,8 +3,8 @@
  * of such Services, or a huge selector. The handlers must still do only a limited amount of work in each round.
  */
 import { expect, test } from "vitest";
-import { serviceRepairs } from "../../../handlers/owned/service-repairs.ts";
-import { serviceSpecs } from "../../../handlers/owned/service-specs.ts";
+import { serviceRepairs } from "../../../handlers/act/objects/service-repairs.ts";
+import { serviceSpecs } from "../../../handlers/decide/objects/service-specs.ts";
 import type { Service } from "../../../kube/types.ts";
 import { expand } from "../../scenarios/expand.ts";
 

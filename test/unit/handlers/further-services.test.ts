@@ -1,8 +1,8 @@
 /** What the lookup finds out about the Services of an adopted workload. test/scenarios/services.yaml has the decisions. */
 import { expect, test, vi } from "vitest";
-import { lookUpServiceCandidates } from "../../../handlers/lookups/service-candidates.ts";
-import { withTakenService } from "../../../handlers/owned/existing-service.ts";
-import { userService } from "../../../handlers/service/user-service.ts";
+import { withTakenService } from "../../../handlers/act/objects/existing-service.ts";
+import { lookUpServiceCandidates } from "../../../handlers/observe/lookups/service-candidates.ts";
+import { userService } from "../../../handlers/observe/services/user-service.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { GroupFacts } from "../../../model/facts.ts";

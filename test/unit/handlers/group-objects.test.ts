@@ -1,9 +1,9 @@
 /** Tests the Kubernetes objects that the handlers create for a group. A group that is being removed gets none. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import { networkPolicyFacts } from "../../../handlers/decide/objects/network-policy.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
-import { networkPolicyFacts } from "../../../handlers/owned/network-policy.ts";
-import type { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, NetworkPolicy } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";

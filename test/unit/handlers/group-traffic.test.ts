@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { blocking, blockingEgress, type End } from "../../../cli/doctor/network.ts";
 import { manifests } from "../../../cli/install/manifests.ts";
-import { INTERNAL_ADDRESS } from "../../../handlers/owned/dns-egress.ts";
-import { type TrafficFacts, trafficChanges } from "../../../handlers/owned/group-traffic.ts";
-import { handlersPeers, SELECTS_NO_POD } from "../../../handlers/owned/network-policy.ts";
+import { INTERNAL_ADDRESS } from "../../../handlers/decide/objects/dns-egress.ts";
+import { type TrafficFacts, trafficChanges } from "../../../handlers/decide/objects/group-traffic.ts";
+import { handlersPeers, SELECTS_NO_POD } from "../../../handlers/decide/objects/network-policy.ts";
 import type { NetworkPolicy } from "../../../kube/types.ts";
 import { ANNOTATION, HANDLERS_LABELS, LABEL, MANAGED_BY } from "../../../model/names.ts";
 import { parseSettings } from "../../../model/settings/settings.ts";

@@ -6,7 +6,7 @@ import { expect, test, vi } from "vitest";
 import type { ActContext, ActResult } from "../../../handlers/act/context.ts";
 import { fence } from "../../../handlers/act/fence.ts";
 import { handover } from "../../../handlers/act/handover.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { LinkError } from "../../../handlers/redis/calls.ts";
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";

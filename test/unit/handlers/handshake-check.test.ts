@@ -7,8 +7,8 @@ import { createServer as createTlsServer, type PeerCertificate, type TlsOptions 
 import { describe, expect, onTestFinished, test } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { MAX_CERTIFICATES } from "../../../certs/inspect.ts";
-import { tlsOptions } from "../../../handlers/tls/child/tls-options.ts";
-import { connectChargedTls } from "../../../handlers/tls/child/tls-socket.ts";
+import { tlsOptions } from "../../../handlers/redis/tls/child/tls-options.ts";
+import { connectChargedTls } from "../../../handlers/redis/tls/child/tls-socket.ts";
 import { bareCertificate, crlPoints, ecPair, sequence, toPem } from "../certs/bare-certificate.ts";
 
 const HOUR_MS = 3_600_000;

@@ -1,7 +1,7 @@
 /** A Service object can take megabytes. The handlers must not keep it in memory while they wait for a patch. */
 import { queryObjects } from "node:v8";
 import { expect, test } from "vitest";
-import { relabel, takeOver } from "../../../handlers/owned/take-over.ts";
+import { relabel, takeOver } from "../../../handlers/act/objects/take-over.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";
 

@@ -1,8 +1,8 @@
 /** Tests that a hidden password is named, and neither copied nor shown. The replies are stand-ins for those of valkey-ldap. */
 import { expect, test } from "vitest";
-import { allSettings, settingsIn } from "../../../handlers/observe/settings-reader.ts";
-import { compareServers } from "../../../handlers/policies/adoption/compare-servers.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { compareServers } from "../../../handlers/decide/adoption/compare-servers.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
+import { allSettings, settingsIn } from "../../../handlers/observe/servers/settings-reader.ts";
 import type { ServerProfile } from "../../../model/adoption/comparison.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";

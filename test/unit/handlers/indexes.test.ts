@@ -1,6 +1,6 @@
 /** Tests the indexes that the handlers use to look up watched Kubernetes objects. */
 import { expect, test } from "vitest";
-import { indexes } from "../../../handlers/watch/indexes.ts";
+import { indexes } from "../../../handlers/observe/watch/indexes.ts";
 import { createStore, type Store } from "../../../kube/store.ts";
 import type { KubeObject, NetworkPolicy, PodDisruptionBudget } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";

@@ -1,7 +1,7 @@
 /** Tests how the handlers find out which passwords a Redis server accepts and uses. */
 import { expect, test } from "vitest";
-import type { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { hashOf, readLogins } from "../../../handlers/observe/logins.ts";
+import type { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
+import { hashOf, readLogins } from "../../../handlers/observe/servers/logins.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 

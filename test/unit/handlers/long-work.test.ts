@@ -1,9 +1,9 @@
 /** From a server's INFO to the progress of its work, to `Stalled`, and to a Deployment's deadline. */
 import { expect, test } from "vitest";
-import { redisFact } from "../../../handlers/observe/replies.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
-import { awaitsWork, runningWork } from "../../../handlers/policies/diagnosis/long-work.ts";
-import { renewedConditions } from "../../../handlers/policies/workloads/progress-deadline.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
+import { awaitsWork, runningWork } from "../../../handlers/decide/diagnosis/long-work.ts";
+import { renewedConditions } from "../../../handlers/decide/workloads/progress-deadline.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
 import type { RedisFact } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import { REASON } from "../../../model/reasons.ts";

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Lookup, LookupOfEach, type Need, ONCE } from "../../../handlers/lookups/lookup.ts";
+import { Lookup, LookupOfEach, type Need, ONCE } from "../../../handlers/observe/lookups/lookup.ts";
 import { silentLog } from "../../../report/log.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance", "Date"] }));

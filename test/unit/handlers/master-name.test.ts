@@ -1,6 +1,6 @@
 /** The name of a group in Sentinel comes from its pods (docs/design/passwords.md). */
 import { expect, test } from "vitest";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 

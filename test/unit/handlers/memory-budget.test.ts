@@ -1,11 +1,11 @@
 /** Tests the memory budget for each namespace's cached Kubernetes objects, and what happens when it is exceeded. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { NamespaceBudgets } from "../../../handlers/limits/namespace-budgets.ts";
+import { serviceSpecs } from "../../../handlers/decide/objects/service-specs.ts";
 import { startHandlers } from "../../../handlers/manager.ts";
-import { serviceSpecs } from "../../../handlers/owned/service-specs.ts";
-import { askSlices } from "../../../handlers/service/endpoints-view.ts";
-import { podFact } from "../../../handlers/watch/pod-fact.ts";
-import { usedOfPod, usedOfPolicy } from "../../../handlers/watch/used-fields.ts";
+import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
+import { askSlices } from "../../../handlers/observe/services/endpoints-view.ts";
+import { podFact } from "../../../handlers/observe/watch/pod-fact.ts";
+import { usedOfPod, usedOfPolicy } from "../../../handlers/observe/watch/used-fields.ts";
 import { MemoryBudget } from "../../../kube/limits/memory-budget.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, NetworkPolicy, Pod } from "../../../kube/types.ts";

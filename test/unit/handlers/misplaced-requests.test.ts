@@ -1,8 +1,8 @@
 /** After an adoption, a group has two Services that lead to its master. A request on the second one must not be ignored. */
 import { expect, onTestFinished, test } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
 import { answerMisplacedRequests } from "../../../handlers/group/misplaced-requests.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
 import { REQUEST } from "../../../model/names.ts";

@@ -1,11 +1,11 @@
 /** The rules by which the names of a plain Redis go on leading to the master. */
 import { describe, expect, test } from "vitest";
-import { workloadFact } from "../../../handlers/lookups/workloads.ts";
-import { selectorBack } from "../../../handlers/owned/abandoned-services.ts";
-import { followerPatch } from "../../../handlers/owned/followers.ts";
-import { missingHostnameNotice } from "../../../handlers/owned/missing-hostname.ts";
-import { nextGroupOf } from "../../../handlers/owned/next-group.ts";
-import { whyAliasEnds } from "../../../handlers/owned/old-aliases.ts";
+import { selectorBack } from "../../../handlers/abandoned-services.ts";
+import { followerPatch } from "../../../handlers/act/objects/followers.ts";
+import { nextGroupOf } from "../../../handlers/act/objects/next-group.ts";
+import { whyAliasEnds } from "../../../handlers/act/objects/old-aliases.ts";
+import { missingHostnameNotice } from "../../../handlers/decide/objects/missing-hostname.ts";
+import { workloadFact } from "../../../handlers/observe/lookups/workloads.ts";
 import type { Pod, Service, StatefulSet } from "../../../kube/types.ts";
 import { plainNamesOf } from "../../../model/adoption/pod-hostname.ts";
 import { ADOPTED, LABEL, MARK } from "../../../model/names.ts";

@@ -4,15 +4,15 @@
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { blocking, type End } from "../../../cli/doctor/network.ts";
+import type { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import { Reconciler } from "../../../handlers/act/objects/reconcile.ts";
 import {
   handlersPeers,
   networkPolicyChanges,
   networkPolicyFacts,
   networkPolicySpec,
-} from "../../../handlers/owned/network-policy.ts";
-import { Reconciler } from "../../../handlers/owned/reconcile.ts";
-import type { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+} from "../../../handlers/decide/objects/network-policy.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NetworkPolicy, Pod } from "../../../kube/types.ts";
 import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nodeFact } from "../../../handlers/watch/nodes.ts";
+import { nodeFact } from "../../../handlers/observe/watch/nodes.ts";
 import { nodeLossOf, OUT_OF_SERVICE } from "../../../model/workloads/nodes.ts";
 
 test.each([

@@ -1,7 +1,7 @@
 /** Tests when a group's notices are reported, and which replica of the handlers writes them as Events. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { Occurrence } from "../../../report/report.ts";
 

@@ -1,6 +1,6 @@
 /** The server of a pod that was deleted by force still runs for a while, and can hand over its data. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import { Link } from "../../../handlers/redis/link.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { FAILOVER } from "../../../model/timing.ts";

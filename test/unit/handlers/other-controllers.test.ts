@@ -1,15 +1,15 @@
 /** Jobs with the group's annotations, autoscalers, and replicas of other workloads. The API server is a stand-in. */
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { lookUpForeignReplicas } from "../../../handlers/lookups/foreign-replicas.ts";
-import { lookUpScale } from "../../../handlers/lookups/workload-scales.ts";
-import { budgetFacts } from "../../../handlers/owned/budget-facts.ts";
-import { budgetSpec, planBudget } from "../../../handlers/owned/disruption-budget.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
-import { groupOf } from "../../../handlers/watch/pod-spec.ts";
-import { findUninjected } from "../../../handlers/watch/uninjected.ts";
-import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
-import { outsiderOf } from "../../../handlers/watch/workload-refs.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
+import { budgetSpec, planBudget } from "../../../handlers/decide/objects/disruption-budget.ts";
+import { lookUpForeignReplicas } from "../../../handlers/observe/lookups/foreign-replicas.ts";
+import { lookUpScale } from "../../../handlers/observe/lookups/workload-scales.ts";
+import { budgetFacts } from "../../../handlers/observe/watch/budget-facts.ts";
+import { groupOf } from "../../../handlers/observe/watch/pod-spec.ts";
+import { findUninjected } from "../../../handlers/observe/watch/uninjected.ts";
+import { usedOfPod } from "../../../handlers/observe/watch/used-fields.ts";
+import { outsiderOf } from "../../../handlers/observe/watch/workload-refs.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import { type Selector, selects } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";

@@ -1,11 +1,11 @@
 /** The servers of one namespace cannot cause endless writes to the API server, or flood the log. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import { NamespaceBudgets } from "../../../handlers/limits/namespace-budgets.ts";
 import { OUTPUT } from "../../../handlers/limits/output-budget.ts";
-import type { GroupLinks } from "../../../handlers/observe/group-links.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import { NamespaceBudgets } from "../../../handlers/namespace-budgets.ts";
+import type { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";

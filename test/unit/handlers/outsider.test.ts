@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outsiderOf } from "../../../handlers/watch/workload-refs.ts";
+import { outsiderOf } from "../../../handlers/observe/watch/workload-refs.ts";
 import type { Pod } from "../../../kube/types.ts";
 
 const port = (...containers: { name: string; ports?: number[] }[]): number | undefined =>

@@ -1,7 +1,7 @@
 /** test/e2e/stolen-account.test.ts shows that a real API server refuses these bindings in a namespace without a group. */
 import { expect, onTestFinished, test } from "vitest";
 import { manifests } from "../../../cli/install/manifests.ts";
-import { withOwnBindings } from "../../../handlers/owned/own-bindings.ts";
+import { withOwnBindings } from "../../../handlers/act/objects/own-bindings.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { type FakeApi, startFakeApi } from "../kube/fake-api.ts";
 

@@ -1,7 +1,7 @@
 /** Tests password rotation. Between any two steps, a container may restart or the Secret may change again. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type PasswordPlan, planPassword } from "../../../handlers/policies/users/password.ts";
+import { type PasswordPlan, planPassword } from "../../../handlers/decide/users/password.ts";
 import type { Login } from "../../../model/users/passwords.ts";
 
 const login = (pod: string, more: Partial<Login> = {}): Login => ({

@@ -3,7 +3,7 @@ import { globSync, readFileSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { Pause, pauseState } from "../../../handlers/act/pause.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { LinkError } from "../../../handlers/redis/calls.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
 import type { GroupFacts } from "../../../model/facts.ts";

@@ -5,7 +5,7 @@ import { Redis } from "ioredis";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { promotePlainReplica } from "../../../handlers/act/left-replica.ts";
 import { CpuBudget } from "../../../handlers/limits/cpu-budget.ts";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import type { Address, OutsiderFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";
 import { freePort, redisServer, startServer, type TestServer } from "./server.ts";

@@ -1,6 +1,6 @@
 /** The result of `decide` has a limited size, even if hostile pods and servers report huge amounts of data. */
 import { expect, test } from "vitest";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { REASON } from "../../../model/reasons.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { podFact } from "../../../handlers/watch/pod-fact.ts";
-import { usedOfPod } from "../../../handlers/watch/used-fields.ts";
+import { podFact } from "../../../handlers/observe/watch/pod-fact.ts";
+import { usedOfPod } from "../../../handlers/observe/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
 
 const POD: Pod = {

@@ -3,7 +3,7 @@
  * annotations of a running pod.
  */
 import { expect, test } from "vitest";
-import { podFact } from "../../../handlers/watch/pod-fact.ts";
+import { podFact } from "../../../handlers/observe/watch/pod-fact.ts";
 import type { Pod } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { ANNOTATION, ENV, LABEL } from "../../../model/names.ts";

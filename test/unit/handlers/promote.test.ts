@@ -1,8 +1,8 @@
 /** Tests failovers and recoveries during which the group changes. Redis, Sentinel and the API server are stubs. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import { decide } from "../../../handlers/policies/decide.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { CONNECTION } from "../../../model/timing.ts";
 import { silentLog } from "../../../report/log.ts";

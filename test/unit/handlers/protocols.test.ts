@@ -1,6 +1,6 @@
 /** Groups whose pods differ in their TLS settings. */
 import { expect, test } from "vitest";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { REASON } from "../../../model/reasons.ts";

@@ -1,8 +1,8 @@
 /** Compares redis-ha's prediction of kube-proxy's syncs with a model of kube-proxy's own loop. */
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { afterChange, freeAt, unknownSchedule } from "../../../handlers/watch/proxy-schedule.ts";
-import { type ProxyWatch, watchProxies } from "../../../handlers/watch/proxy-watch.ts";
+import { afterChange, freeAt, unknownSchedule } from "../../../handlers/observe/watch/proxy-schedule.ts";
+import { type ProxyWatch, watchProxies } from "../../../handlers/observe/watch/proxy-watch.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { PROXIES } from "../../../model/timing.ts";
 import { silentLog } from "../../../report/log.ts";

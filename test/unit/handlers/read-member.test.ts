@@ -1,6 +1,6 @@
 /** Tests what the handlers record about a real Redis that temporarily stops answering. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { missedAnswer } from "../../../model/members.ts";
 import { expand } from "../../scenarios/expand.ts";

@@ -3,10 +3,10 @@
  * group's password, they refuse the request, and an Event says why.
  */
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
 import { GroupObjects } from "../../../handlers/group/objects.ts";
-import { serviceFact } from "../../../handlers/service/service-fact.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
+import { serviceFact } from "../../../handlers/observe/services/service-fact.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, Service } from "../../../kube/types.ts";
 import { MARK, REQUEST } from "../../../model/names.ts";

@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { ACTIONS } from "../../../handlers/act/actions.ts";
 import { type ActResult, DONE, failed } from "../../../handlers/act/context.ts";
 import { CarryOut } from "../../../handlers/group/carry-out.ts";
-import { serviceFact } from "../../../handlers/service/service-fact.ts";
+import { serviceFact } from "../../../handlers/observe/services/service-fact.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { REQUEST } from "../../../model/names.ts";

@@ -1,7 +1,7 @@
 /** Tests the conversion of Redis and Sentinel replies (RESP2) to facts. An invalid reply must cause no exception. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { flatFields, infoFields, redisFact, sentinelFact } from "../../../handlers/observe/replies.ts";
+import { flatFields, infoFields, redisFact, sentinelFact } from "../../../handlers/observe/servers/replies.ts";
 
 const crlf = (text: string): string => text.trim().replaceAll("\n", "\r\n");
 

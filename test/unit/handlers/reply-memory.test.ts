@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ReplyMemory } from "../../../handlers/limits/reply-memory.ts";
-import { GroupLinks } from "../../../handlers/observe/group-links.ts";
+import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import { Link } from "../../../handlers/redis/link.ts";
 import { type Holding, MemoryRoom } from "../../../model/limits/memory-room.ts";
 

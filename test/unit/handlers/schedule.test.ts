@@ -1,7 +1,7 @@
 /** Tests how the handlers spread the periodic rounds of many groups over time. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Schedule, secretPeriodMs } from "../../../handlers/limits/schedule.ts";
-import { NodeFacts } from "../../../handlers/watch/nodes.ts";
+import { NodeFacts } from "../../../handlers/observe/watch/nodes.ts";
 import { ROUTINE } from "../../../model/timing.ts";
 
 beforeEach(() => void vi.useFakeTimers());

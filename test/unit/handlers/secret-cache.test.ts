@@ -1,6 +1,6 @@
 /** Tests when the handlers read a cached Secret from the API server again, with `--watch-secrets`. */
 import { expect, test, vi } from "vitest";
-import { withSecretCache } from "../../../handlers/watch/secret-cache.ts";
+import { withSecretCache } from "../../../handlers/observe/watch/secret-cache.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { createStore } from "../../../kube/store.ts";

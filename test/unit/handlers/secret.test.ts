@@ -1,9 +1,9 @@
 /** Tests which password a group uses when its Secret is created, changed or deleted. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { GroupPasswords } from "../../../handlers/secrets/passwords.ts";
 import { GroupSecret } from "../../../handlers/secrets/secret.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /** Which Services without a group's label may have to follow its master. test/scenarios/services.yaml has the decisions. */
 import { expect, test } from "vitest";
-import { mayTakeWrites } from "../../../handlers/watch/selecting-services.ts";
+import { mayTakeWrites } from "../../../handlers/observe/watch/selecting-services.ts";
 import type { Service } from "../../../kube/types.ts";
 import { LABEL, LEADS_TO, SENTINEL_PORT } from "../../../model/names.ts";
 import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";

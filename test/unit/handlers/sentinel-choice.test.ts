@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { choiceOf, type ReplicaSeen } from "../../../handlers/observe/sentinel-choice.ts";
+import { choiceOf, type ReplicaSeen } from "../../../handlers/observe/servers/sentinel-choice.ts";
 import { LAST_PRIORITY } from "../../../model/servers/announcement.ts";
 
 const WANTED = { ip: "10.0.0.2", port: 6379 };

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { use } from "../../../handlers/act/passwords.ts";
 import { monitor } from "../../../handlers/act/sentinel-commands.ts";
-import { wantedSettings } from "../../../handlers/model/sentinel-settings.ts";
+import { wantedSettings } from "../../../handlers/decide/rules/sentinel-settings.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
 import type { MemberFact } from "../../../model/facts.ts";
 import { expand } from "../../scenarios/expand.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { recordOfAddress } from "../../../handlers/act/marks.ts";
-import { asRecord, serviceFact } from "../../../handlers/service/service-fact.ts";
+import { asRecord, serviceFact } from "../../../handlers/observe/services/service-fact.ts";
 import type { Service } from "../../../kube/types.ts";
 
 const RECORD = {

@@ -3,12 +3,12 @@
  * changed.
  */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { masterServiceNames } from "../../../handlers/owned/master-service.ts";
-import { GroupServices } from "../../../handlers/owned/services.ts";
-import { isOwn } from "../../../handlers/service/service-fact.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
-import type { Rival } from "../../../handlers/watch/rivals.ts";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
+import { GroupServices } from "../../../handlers/act/objects/services.ts";
+import { masterServiceNames } from "../../../handlers/observe/services/master-service.ts";
+import { isOwn } from "../../../handlers/observe/services/service-fact.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
+import type { Rival } from "../../../handlers/observe/watch/rivals.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Service } from "../../../kube/types.ts";

@@ -1,7 +1,7 @@
 /** Tests which settings the handlers read from a Redis server, and when they read them. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { redisFact } from "../../../handlers/observe/replies.ts";
-import { SettingsReader } from "../../../handlers/observe/settings-reader.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
+import { SettingsReader } from "../../../handlers/observe/servers/settings-reader.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 
 beforeEach(() => void vi.useFakeTimers());

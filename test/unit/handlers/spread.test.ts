@@ -1,11 +1,11 @@
 /** Tests what a group is said to survive, and when the policy `spread` evicts a pod. */
 
 import { describe, expect, test } from "vitest";
-import { decide } from "../../../handlers/policies/decide.ts";
-import { handoverCandidates } from "../../../handlers/policies/failover/successor.ts";
-import { findMaster } from "../../../handlers/policies/find-master.ts";
-import { spread } from "../../../handlers/policies/placement/spread.ts";
-import type { Step } from "../../../handlers/policies/policy.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
+import { handoverCandidates } from "../../../handlers/decide/failover/successor.ts";
+import { findMaster } from "../../../handlers/decide/find-master.ts";
+import { spread } from "../../../handlers/decide/placement/spread.ts";
+import type { Step } from "../../../handlers/decide/policy.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";

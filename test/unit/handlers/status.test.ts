@@ -1,6 +1,6 @@
 /** Tests the group status that the metrics, the web page and the command line show. */
 import { expect, test } from "vitest";
-import { decide } from "../../../handlers/policies/decide.ts";
+import { decide } from "../../../handlers/decide/decide.ts";
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";

@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ActContext } from "../../../handlers/act/context.ts";
 import { attach } from "../../../handlers/act/redis.ts";
-import { stuckReplicas } from "../../../handlers/policies/replication/stuck-replicas.ts";
+import { stuckReplicas } from "../../../handlers/decide/replication/stuck-replicas.ts";
 import { Link } from "../../../handlers/redis/link.ts";
 import { type RedisMember, redisUp } from "../../../model/members.ts";
 import { expand } from "../../scenarios/expand.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod, Secret } from "../../../kube/types.ts";
-import { buildProgram, PROGRAM } from "../../../scripts/bundle.ts";
+import { buildProgram, PROGRAM } from "../../../scripts/bundle/bundle.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { injected, redisPod } from "../webhook/support.ts";
 

@@ -1,7 +1,7 @@
 /** Starts the real child process that handles TLS. The tests of one file share this process. */
 import { afterAll } from "vitest";
-import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
-import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
+import { NamespaceTls } from "../../../handlers/redis/tls/namespace-tls.ts";
+import { TlsSupervisor } from "../../../handlers/redis/tls/supervisor.ts";
 
 /** Call this at the top of a test file. Resolves when the process answers, so that no test waits for its start. */
 export async function namespaceTls(): Promise<NamespaceTls> {

@@ -12,10 +12,10 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { issueLeaf, makeAuthority } from "../../../certs/authority.ts";
 import { Link, type LinkState } from "../../../handlers/redis/link.ts";
 import { RetryPause } from "../../../handlers/redis/retry-pause.ts";
-import { TLS_ARGUMENT, tlsArguments } from "../../../handlers/tls/command.ts";
-import { NamespaceTls } from "../../../handlers/tls/namespace-tls.ts";
-import { TlsSupervisor } from "../../../handlers/tls/supervisor.ts";
-import { Watchdog } from "../../../handlers/tls/watchdog.ts";
+import { TLS_ARGUMENT, tlsArguments } from "../../../handlers/redis/tls/command.ts";
+import { NamespaceTls } from "../../../handlers/redis/tls/namespace-tls.ts";
+import { TlsSupervisor } from "../../../handlers/redis/tls/supervisor.ts";
+import { Watchdog } from "../../../handlers/redis/tls/watchdog.ts";
 
 const PATIENT = { timeout: 30_000 };
 const HOUR_MS = 3_600_000;
@@ -191,7 +191,7 @@ test("the process starts at the first request, and ends when it is not used", as
 });
 
 test("the process ends when the handlers are killed", async () => {
-  const script = `import { TlsSupervisor } from "${join(import.meta.dirname, "../../../handlers/tls/supervisor.ts")}";
+  const script = `import { TlsSupervisor } from "${join(import.meta.dirname, "../../../handlers/redis/tls/supervisor.ts")}";
     const request = { kind: "inspect", id: 1, namespace: "shop", data: {}, names: [], nowMs: 0 };
     new TlsSupervisor({}).processFor("shop").send(request, () => console.log("started"));`;
   const parent = execFile(process.execPath, ["--input-type=module", "--eval", script]);

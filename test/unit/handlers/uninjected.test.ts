@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { findUninjected, pauseAfter, uninjectedMessage, watchUninjected } from "../../../handlers/watch/uninjected.ts";
+import { findUninjected, pauseAfter, uninjectedMessage, watchUninjected } from "../../../handlers/observe/watch/uninjected.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { silentLog } from "../../../report/log.ts";

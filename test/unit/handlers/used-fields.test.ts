@@ -1,7 +1,7 @@
 /** The watches keep only the fields that the handlers read. */
 import { expect, test } from "vitest";
-import { kubeletWords } from "../../../handlers/watch/kubelet-words.ts";
-import { usedOfPod, usedOfService } from "../../../handlers/watch/used-fields.ts";
+import { kubeletWords } from "../../../handlers/observe/watch/kubelet-words.ts";
+import { usedOfPod, usedOfService } from "../../../handlers/observe/watch/used-fields.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { INJECTED } from "../../../model/names.ts";
 

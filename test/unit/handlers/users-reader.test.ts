@@ -1,8 +1,8 @@
 /** Tests how often and how much the handlers read of a server's users. The link is a stand-in that records the commands. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { parseUsers } from "../../../handlers/observe/acl-list.ts";
-import { redisFact } from "../../../handlers/observe/replies.ts";
-import { UsersReader } from "../../../handlers/observe/users-reader.ts";
+import { parseUsers } from "../../../handlers/observe/servers/acl-list.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
+import { UsersReader } from "../../../handlers/observe/servers/users-reader.ts";
 import type { Link } from "../../../handlers/redis/link.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import { MAX_USERS, type UsersFact } from "../../../model/users/acl-users.ts";

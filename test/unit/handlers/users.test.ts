@@ -1,10 +1,10 @@
 /** Tests `users: separate`: the ACL users of each server, and the Secret with the password of redis-ha's own user. */
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { GroupNotifier } from "../../../handlers/act/notifier.ts";
 import { aclCommands } from "../../../handlers/act/set-users.ts";
-import { usersOf } from "../../../handlers/policies/users/needed-users.ts";
+import { usersOf } from "../../../handlers/decide/users/needed-users.ts";
+import type { GroupOptions } from "../../../handlers/observe/source.ts";
 import { SystemSecret } from "../../../handlers/secrets/system-secret.ts";
-import { GroupNotifier } from "../../../handlers/shared/notifier.ts";
-import type { GroupOptions } from "../../../handlers/shared/source.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /** Tests how the handlers look up and cache the workload, such as a Deployment, that owns a pod. */
 import { expect, test } from "vitest";
-import { WorkloadRefs } from "../../../handlers/watch/workload-refs.ts";
+import { WorkloadRefs } from "../../../handlers/observe/watch/workload-refs.ts";
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
 import type { Selector } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";

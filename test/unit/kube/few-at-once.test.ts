@@ -1,6 +1,6 @@
 /** A queued task fails at its deadline or when it is aborted, even if the tasks before it are still running. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { askSlices } from "../../../handlers/service/endpoints-view.ts";
+import { askSlices } from "../../../handlers/observe/services/endpoints-view.ts";
 import { KubeError, TOO_LARGE } from "../../../kube/error.ts";
 import { fewAtOnce } from "../../../kube/limits/few-at-once.ts";
 import { largeReadsInTurns } from "../../../kube/limits/large-reads.ts";

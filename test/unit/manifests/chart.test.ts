@@ -6,8 +6,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { CHART, chartTemplates, writtenTemplates } from "../../../scripts/chart.ts";
-import { defaultImages } from "../../../scripts/manifests.ts";
+import { defaultImages } from "../../../scripts/manifests/base.ts";
+import { CHART, chartTemplates, writtenTemplates } from "../../../scripts/manifests/chart.ts";
 import { asObject, at } from "../../../webhook/json.ts";
 
 const read = (name: string): unknown => parse(readFileSync(join(CHART, name), "utf8"));

@@ -10,7 +10,7 @@ import { asYaml, manifests, objectsOf, pathOf, webhookConfiguration } from "../.
 import { CHOSEN_RULE, NAMESPACE_RULES, POD_SECURITY_RULE } from "../../../cli/install/namespace-rules.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { SCALE_ROLE, SYSTEM_NAMESPACE } from "../../../model/names.ts";
-import { COMPONENTS, componentFiles } from "../../../scripts/components.ts";
+import { COMPONENTS, componentFiles } from "../../../scripts/manifests/components.ts";
 
 const limited = manifests({ onlyNamespaces: ["shop"], requirePodSecurity: true });
 const parsed = (text: string): unknown[] => parseAllDocuments(text).map((one) => one.toJS());

@@ -23,7 +23,7 @@ test("a piece that changes something is either followed by a test or listed", ()
 });
 
 test("only the catalogue builds commands for the user", () => {
-  const sources = globSync("{cli,handlers,page,webhook}/**/*.ts", { cwd: join(TESTS, "..") });
+  const sources = globSync("{cli,handlers,webhook}/**/*.ts", { cwd: join(TESTS, "..") });
   expect(sources.length).toBeGreaterThan(100);
   expect(
     sources.filter((file) => /shell`[^`]*\b(kubectl|redis-ha) /.test(readFileSync(join(TESTS, "..", file), "utf8"))),

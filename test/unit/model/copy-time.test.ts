@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withCopyTime } from "../../../handlers/observe/sync-time.ts";
+import { withCopyTime } from "../../../handlers/observe/servers/sync-time.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 
 /** Gives the answers one second after the other, and returns the duration of the last copy. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { masterSelector, ownKeys, whyNotRouted } from "../../../handlers/model/master-selector.ts";
+import { masterSelector, ownKeys, whyNotRouted } from "../../../handlers/decide/rules/master-selector.ts";
 import type { PodFact, ServiceFact } from "../../../model/facts.ts";
 import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 

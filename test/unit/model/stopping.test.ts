@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { STOP_PARAMETER, withStopping } from "../../../handlers/model/stopping.ts";
-import { redisFact } from "../../../handlers/observe/replies.ts";
+import { STOP_PARAMETER, withStopping } from "../../../handlers/decide/rules/stopping.ts";
+import { redisFact } from "../../../handlers/observe/servers/replies.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import { TRANSFER } from "../../../model/timing.ts";
 

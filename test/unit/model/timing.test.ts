@@ -25,8 +25,8 @@ import { DEFAULT_GRACE_S } from "../../../webhook/pod/env.ts";
 const sum = (times: readonly number[]): number => times.reduce((total, ms) => total + ms, 0);
 const MAX_SYNC_MS = PROXIES.minSyncMs + Math.max(...PROXIES.syncMs);
 
-test("handlers/policies declares no time limit", () => {
-  const folder = new URL("../../../handlers/policies/", import.meta.url);
+test("handlers/decide declares no time limit", () => {
+  const folder = new URL("../../../handlers/decide/", import.meta.url);
   // Matches hard-coded durations, such as `const WAIT_MS`, `waitMs: 500` or `ageMs > 500`. `waitMs: 0` is allowed.
   const limit = /const \w+_(?:MS|S|SECONDS)\b.*|\w+Ms(?::| =| [<>]=?) [1-9].*/g;
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));

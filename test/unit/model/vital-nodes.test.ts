@@ -1,6 +1,6 @@
 /** Which nodes the control plane needs, and which take workloads, by the labels and taints of the distributions. */
 import { expect, test } from "vitest";
-import { workersOf } from "../../../handlers/policies/placement/losses.ts";
+import { workersOf } from "../../../handlers/decide/placement/losses.ts";
 import { CONTROL_PLANE, type Nodes, vitalNodes } from "../../../model/workloads/nodes.ts";
 
 const ETCD = "node-role.kubernetes.io/etcd";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { absolute, ago, clock, grouped } from "../../../handlers/page/content/format.ts";
+import { spaced } from "../../../handlers/page/content/words.ts";
 import { plural } from "../../../model/text/plural.ts";
-import { absolute, ago, clock, grouped } from "../../../page/model/format.ts";
-import { spaced } from "../../../page/model/words.ts";
 
 test("a time less than 1 s ago, or ahead of the local clock, is just now", () => {
   expect(ago(1000, 1999)).toBe("just now");

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { messageParts } from "../../../page/model/message-commands.ts";
+import { messageParts } from "../../../handlers/page/content/message-commands.ts";
 
 const commandsIn = (message: string): [string, boolean][] =>
   messageParts(message, "shop").flatMap(({ text, command }) => (command === undefined ? [] : [[text, command.risky]]));

@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { CARD, lagText, pictureOf } from "../../../handlers/page/content/picture.ts";
+import { chartOf } from "../../../handlers/page/content/timeline-steps.ts";
+import { detailOf } from "../../../handlers/page/server/summary.ts";
 import { meaningOf } from "../../../model/status/step-meanings.ts";
-import { CARD, lagText, pictureOf } from "../../../page/model/picture.ts";
-import { chartOf } from "../../../page/model/timeline-steps.ts";
-import { detailOf } from "../../../page/server/summary.ts";
 import { failover, viewOf } from "../../page/group-view.ts";
 import type { Situation } from "../../scenarios/expand.ts";
 

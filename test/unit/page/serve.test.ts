@@ -2,10 +2,10 @@ import { request } from "node:http";
 import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import fastify, { type FastifyInstance } from "fastify";
 import { afterEach, beforeAll, describe, expect, test } from "vitest";
-import { pageAssets } from "../../../page/server/assets.ts";
-import { PAGE_FILES } from "../../../page/server/page-paths.ts";
-import { CONTENT_SECURITY_POLICY, servePage } from "../../../page/server/routes.ts";
-import { createStreams, type Sink } from "../../../page/server/server-sent-events.ts";
+import { pageAssets } from "../../../handlers/page/server/assets.ts";
+import { PAGE_FILES } from "../../../handlers/page/server/page-paths.ts";
+import { CONTENT_SECURITY_POLICY, servePage } from "../../../handlers/page/server/routes.ts";
+import { createStreams, type Sink } from "../../../handlers/page/server/server-sent-events.ts";
 import { type Feed, sampleFeed } from "../../page/feed.ts";
 
 const MAX_BYTES = 60_000;

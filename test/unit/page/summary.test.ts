@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { adviceFor } from "../../../handlers/page/content/advice.ts";
+import { createNews } from "../../../handlers/page/server/news.ts";
+import { detailOf, rowOf, STALE_MS } from "../../../handlers/page/server/summary.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { adviceFor } from "../../../page/model/advice.ts";
-import { createNews } from "../../../page/server/news.ts";
-import { detailOf, rowOf, STALE_MS } from "../../../page/server/summary.ts";
 import { recordOf, viewOf } from "../../page/group-view.ts";
 
 const NOW = Date.parse("2026-03-01T12:00:00Z");

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { bannerOf, replicaText, SILENT_MS, staleBanner } from "../../../handlers/page/content/stale-banner.ts";
+import { verdictOf } from "../../../handlers/page/content/verdict.ts";
+import { titleOf } from "../../../handlers/page/content/words.ts";
+import { detailOf } from "../../../handlers/page/server/summary.ts";
+import type { NewsItem } from "../../../handlers/page/wire.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { bannerOf, replicaText, SILENT_MS, staleBanner } from "../../../page/model/stale-banner.ts";
-import { verdictOf } from "../../../page/model/verdict.ts";
-import { titleOf } from "../../../page/model/words.ts";
-import { detailOf } from "../../../page/server/summary.ts";
-import type { NewsItem } from "../../../page/wire.ts";
 import { failover, type GroupSample, viewOf } from "../../page/group-view.ts";
 import type { Situation } from "../../scenarios/expand.ts";
 

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { unusedClaims } from "../../../cli/doctor/claims-check.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
-import { recordReturn } from "../../../handlers/pool/claims.ts";
+import { recordReturn } from "../../../handlers/act/claims/claims.ts";
 import { POOL } from "../../../model/names.ts";
 import { SEED } from "../../seed.ts";
 import { claimOf, ORIGINAL, StandIn, type StoredPod } from "./stand-in.ts";

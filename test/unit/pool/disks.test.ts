@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { unusedClaims } from "../../../cli/doctor/claims-check.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
-import { volumeFact } from "../../../handlers/pool/volumes.ts";
+import { volumeFact } from "../../../handlers/decide/claims/volumes.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { PersistentVolume } from "../../../kube/types.ts";
 import { LABEL } from "../../../model/names.ts";

@@ -1,8 +1,8 @@
 /** Takes the special cases of the table of workloads through the webhook, and tests what it prints and refuses. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { OrdinalClaims } from "../../../handlers/pool/ordinal-claims.ts";
-import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../../handlers/pool/state.ts";
+import { OrdinalClaims } from "../../../handlers/act/claims/ordinal-claims.ts";
+import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../../handlers/decide/claims/state.ts";
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
 import type { PersistentVolumeClaim, Pod } from "../../../kube/types.ts";
 import { ANNOTATION, POOL, PREFIX } from "../../../model/names.ts";

@@ -1,7 +1,7 @@
 /** A stand-in for the API server, a ReplicaSet and the scheduler with local volumes. Webhook and keeper are the real ones. */
 
-import { PoolKeeper } from "../../../handlers/pool/keeper.ts";
-import { matchesNode } from "../../../handlers/watch/scheduling.ts";
+import { PoolKeeper } from "../../../handlers/act/claims/keeper.ts";
+import { matchesNode } from "../../../handlers/observe/watch/scheduling.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { errorFromAnswer } from "../../../kube/error.ts";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../kube/types.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { auditVerdict, outdatedLines } from "../../../scripts/audit.ts";
+import { auditVerdict, outdatedLines } from "../../../scripts/release/audit.ts";
 
 test("a registry that does not answer audits is never reported as 0 vulnerabilities", () => {
   const refused = JSON.stringify({ message: "405 Method Not Allowed", statusCode: 405, error: { summary: "" } });

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { ROOT } from "../../../scripts/bundle.ts";
+import { ROOT } from "../../../scripts/bundle/bundle.ts";
 import { inTemporaryFolder } from "../../../scripts/release/archive.ts";
 import { valuesWith } from "../../../scripts/release/chart.ts";
 import { checksumsOf } from "../../../scripts/release/checksums.ts";

@@ -10,7 +10,7 @@ import { parse } from "yaml";
 import { planImages } from "../../../cli/install/image-plan.ts";
 import manifest from "../../../package.json" with { type: "json" };
 import { baseImages } from "../../../scripts/cluster/images/project.ts";
-import { defaultImages } from "../../../scripts/manifests.ts";
+import { defaultImages } from "../../../scripts/manifests/base.ts";
 import nodes from "../../../scripts/release/node-packages.json" with { type: "json" };
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
-import { licenseOf } from "../../../scripts/licenses.ts";
-import { type BundledPackage, idOf, packagesIn } from "../../../scripts/packages.ts";
-import { LICENSES, release, SBOM } from "../../../scripts/release.ts";
-import { sbomOf } from "../../../scripts/sbom.ts";
+import { LICENSES, release, SBOM } from "../../../scripts/bundle/for-image.ts";
+import { licenseOf } from "../../../scripts/bundle/licenses.ts";
+import { type BundledPackage, idOf, packagesIn } from "../../../scripts/bundle/packages.ts";
+import { sbomOf } from "../../../scripts/bundle/sbom.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "redis-ha-release-"));
 const read = (name: string): string => readFileSync(join(folder, name), "utf8");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { VERSION } from "../../../cli/version.ts";
-import { COPIES, withVersion } from "../../../scripts/version.ts";
+import { COPIES, withVersion } from "../../../scripts/manifests/version.ts";
 
 test.for(COPIES)("%s has the version of package.json, and follows it", (file) => {
   const text = readFileSync(file, "utf8");

@@ -16,15 +16,15 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { describeRounds } from "../../../scripts/failures.ts";
 import { describeUntested, SUITES_OF_RELEASE } from "../../../scripts/release/untested.ts";
 import { type Continued, continueStage } from "../../../scripts/resume/continue.ts";
 import { checksumOfVariables, fingerprintOf } from "../../../scripts/resume/fingerprint.ts";
 import { reachedFrom } from "../../../scripts/resume/imports.ts";
 import { checkOfFile, hasPassed, JOURNAL, lineOf, outcomeOfExit, record, standingsOf } from "../../../scripts/resume/journal.ts";
-import { both, checkoutAt, program, ROOT, type Run, vitest } from "../../../scripts/stage-runners.ts";
-import { runAt, STAGES } from "../../../scripts/stages.ts";
-import { SUITES } from "../../../scripts/suite.ts";
+import { describeRounds } from "../../../scripts/testing/failures.ts";
+import { both, checkoutAt, program, ROOT, type Run, vitest } from "../../../scripts/testing/stage-runners.ts";
+import { runAt, STAGES } from "../../../scripts/testing/stages.ts";
+import { SUITES } from "../../../scripts/testing/suite.ts";
 import { FULL_RUN } from "../../full-run.ts";
 
 const LIMITS = { timeMs: 250_000, inBackground: true, lowestPriority: false, logs: "results/logs" };
@@ -161,17 +161,17 @@ test.for([
 
 test.for([
   ["cli/status/other.ts", false],
-  ["page/browser/style.css", false],
+  ["handlers/page/browser/style.css", false],
   ["cli/status/imported.ts", true],
-  ["page/model/imported-by-that.ts", true],
+  ["handlers/page/content/imported-by-that.ts", true],
   ["docker/boot/prestop", true],
   ["handlers/main.ts", true],
 ] as const)("a change of %s voids the result of a cluster test, and that of a boot test: %s", ([path, voids]) => {
   const [boot, cluster] = ["test/boot/a.test.ts", "test/e2e/a.test.ts"];
   write(boot, 'import "./helper.ts";');
   write("test/boot/helper.ts", 'await import("../../cli/status/imported.ts");');
-  write("cli/status/imported.ts", 'export * from "../../page/model/imported-by-that.ts";');
-  write("page/model/imported-by-that.ts", 'import "../../cli/status/imported.ts";');
+  write("cli/status/imported.ts", 'export * from "../../handlers/page/content/imported-by-that.ts";');
+  write("handlers/page/content/imported-by-that.ts", 'import "../../../cli/status/imported.ts";');
   write(cluster, "");
   const inputsOf = (file: string): string => checkOfFile(root, file, { ...fingerprintOf(root), variables: "" }).inputs;
   const before = { boot: inputsOf(boot), cluster: inputsOf(cluster) };
@@ -184,8 +184,9 @@ test("the boot tests reach the command line and the page only by imports, as the
   const reached = globSync("test/boot/*.test.ts", { cwd: ROOT }).flatMap((file) => reachedFrom(ROOT, file));
   const files = [...new Set(reached)];
   expect(files).toContain("handlers/group/loop.ts");
-  expect(files).not.toContain("scripts/bundle.ts");
-  const namesProgram = (file: string): boolean => /["`](cli|page|dist)["/]/.test(readFileSync(join(ROOT, file), "utf8"));
+  expect(files).not.toContain("scripts/bundle/bundle.ts");
+  const namesProgram = (file: string): boolean =>
+    /["`](cli|handlers\/page|dist)["/]/.test(readFileSync(join(ROOT, file), "utf8"));
   expect(files.filter((file) => file.startsWith("test/") && namesProgram(file))).toEqual([]);
 });
 

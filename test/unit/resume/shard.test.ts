@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseShard, shareOf } from "../../../scripts/shard.ts";
+import { parseShard, shareOf } from "../../../scripts/testing/shard.ts";
 
 const BUILD = "scripts/cluster/main.ts build --project";
 const RIGHTS = ["test/e2e/rights-used.test.ts", "test/e2e/rights.test.ts"];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { firstSelector } from "../../../handlers/service/service-fact.ts";
+import { firstSelector } from "../../../handlers/observe/services/service-fact.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { admit } from "../../../webhook/admit.ts";
 import type { JsonObject } from "../../../webhook/json.ts";

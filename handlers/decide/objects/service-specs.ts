@@ -1,0 +1,51 @@
+/** Builds the specs of the three Services that redis-ha creates for a group. Has no side effects. */
+
+import { LABEL, masterServiceName, replicasServiceName, SENTINEL_PORT, sentinelServiceName } from "../../../model/names.ts";
+import { masterSelector } from "../rules/master-selector.ts";
+
+export const NO_MASTER_YET = "none-yet";
+
+export interface Port {
+  readonly name: string;
+  readonly port: number;
+  readonly targetPort: number;
+  readonly protocol: "TCP";
+}
+
+/** The name and the spec of a new Service. All other fields of the spec keep Kubernetes' defaults. */
+export interface ServiceSpec {
+  readonly name: string;
+  readonly spec: {
+    readonly selector: Readonly<Record<string, string>>;
+    readonly ports: readonly [Port];
+    readonly clusterIP?: "None";
+    readonly publishNotReadyAddresses?: true;
+  };
+}
+
+/** @param port the port of Redis */
+export function serviceSpecs(cluster: string, port: number): Record<"master" | "replicas" | "sentinel", ServiceSpec> {
+  const redis: Port = { name: "redis", port, targetPort: port, protocol: "TCP" };
+  const sentinel: Port = { name: "sentinel", port: SENTINEL_PORT, targetPort: SENTINEL_PORT, protocol: "TCP" };
+  return {
+    master: {
+      name: masterServiceName(cluster),
+      // The instance "none-yet" matches no pod. The handlers replace it when the group has a master. The selector
+      // cannot be empty, because Kubernetes would then not manage the endpoints.
+      spec: { selector: masterSelector(cluster, NO_MASTER_YET), ports: [redis], publishNotReadyAddresses: true },
+    },
+    replicas: {
+      name: replicasServiceName(cluster),
+      spec: { selector: { [LABEL.cluster]: cluster, [LABEL.role]: "replica" }, ports: [redis] },
+    },
+    sentinel: {
+      name: sentinelServiceName(cluster),
+      spec: {
+        selector: { [LABEL.cluster]: cluster, [LABEL.sentinel]: "true" },
+        ports: [sentinel],
+        clusterIP: "None",
+        publishNotReadyAddresses: true,
+      },
+    },
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * Notices that a client has replaced the password of the user `default` on one server. The connections of the handlers stay
+ * logged in, so they can read it. It is kept only in memory, until the pods have it from their manifest.
+ */
+import { createHash } from "node:crypto";
+import type { PodFact } from "../../../model/facts.ts";
+import { copyOf } from "../../../model/text/short.ts";
+import { flatFields } from "./replies.ts";
+
+/** As for the passwords of a group's Secret. */
+const MAX = { length: 1024, passwords: 16 } as const;
+
+const hashesOf = (password: string): string[] => (password === "" ? [] : [createHash("sha256").update(password).digest("hex")]);
+
+interface Process {
+  readonly runId: string;
+  readonly startedWith: string;
+  /** its setting requirepass, and the hashes that it accepts: at the last reading, or as the handlers have set them since */
+  setting: string;
+  accepts?: string;
+  /** it has started after the change, so its clients never had a right to the former password */
+  readonly isLate: boolean;
+}
+
+export interface SetPassword {
+  /** what the user `default` is to accept; empty: everybody */
+  readonly hashes: readonly string[];
+  /** undefined: it was set with ACL, which shows only hashes, and the group's Secret does not have it yet */
+  readonly text: string | undefined;
+  /** all servers and sentinels that answer have it */
+  isSpread?: boolean;
+}
+
+export class RunTimePassword {
+  /** undefined: the group has the password of its manifest */
+  set: SetPassword | undefined;
+  /** by pod UID */
+  readonly processes = new Map<string, Process>();
+  #configured: string | undefined;
+
+  /** Takes a server's replies to CONFIG GET, and to ACL LIST if this round has asked for it. */
+  note(uid: string, runId: string, config: unknown, users: unknown): void {
+    const reply = flatFields(config).get("requirepass");
+    if (reply === undefined || reply.length > MAX.length) return;
+    const setting = copyOf(reply);
+    let known = this.processes.get(uid);
+    if (known?.runId !== runId) {
+      known = { runId, startedWith: setting, setting, isLate: this.set !== undefined };
+      this.processes.set(uid, known);
+    }
+    if (known.setting !== setting) {
+      Object.assign(known, { setting, accepts: hashesOf(setting).join() });
+      if (setting !== this.set?.text) this.set = { hashes: hashesOf(setting), text: setting };
+    } else if (Array.isArray(users)) this.#noteRule(known, users);
+  }
+
+  /** An orderly change of the password never takes away the one with which a server has started. */
+  #noteRule(known: Process, users: readonly unknown[]): void {
+    const rule = String(users.find((line) => typeof line === "string" && line.startsWith("user default ")));
+    const hashes = (rule.match(/(?<= #)[\da-f]{64}/g) ?? []).slice(0, MAX.passwords).map(copyOf).sort();
+    const before = known.accepts;
+    known.accepts = hashes.join();
+    if (before === undefined || before === known.accepts || hashes.length === 0) return;
+    const isNews =
+      this.set === undefined
+        ? !hashes.includes(hashesOf(known.setting).join())
+        : this.set.hashes.toSorted().join() !== known.accepts;
+    if (isNews) this.set = { hashes, text: undefined };
+  }
+
+  /**
+   * Follows the group's Secret, and forgets the password when all pods have started with it.
+   * @param configured the password in the group's Secret
+   * @param mustSpread this process leads, so the servers must have the password first
+   */
+  review(all: readonly PodFact[], configured: string | undefined, mustSpread: boolean): void {
+    const pods = all.filter(({ hasRedis, ended }) => hasRedis && !ended);
+    for (const uid of this.processes.keys()) if (!pods.some((pod) => pod.uid === uid)) this.processes.delete(uid);
+    const isSecretChanged = this.#configured !== undefined && configured !== undefined && configured !== this.#configured;
+    this.#configured = configured;
+    if (this.set === undefined) return;
+    const { hashes, text, isSpread } = this.set;
+    const ofSecret = hashesOf(configured ?? "");
+    const isInSecret = hashes.includes(ofSecret.join());
+    const demandedBy = ({ uid, settings }: PodFact): string =>
+      settings.authOptional === true ? "" : (this.processes.get(uid)?.startedWith ?? configured ?? "");
+    if (pods.length === 0) this.set = undefined;
+    else if (isInSecret && text === undefined) this.set = { hashes, text: configured };
+    // Yet another password in the Secret is valid beside this one until the pods have restarted, as in an orderly change.
+    else if (isSecretChanged && !isInSecret) this.set = { hashes: [...ofSecret, ...hashes], text: configured };
+    else if (text !== undefined && pods.every((pod) => demandedBy(pod) === text)) {
+      if (hashes.length > 1) this.set = { hashes: hashesOf(text), text };
+      else if (isSpread === true || !mustSpread) this.set = undefined;
+    }
+  }
+}
