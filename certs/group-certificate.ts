@@ -6,6 +6,7 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import { TLS_FILES } from "../model/names.ts";
+import { messageOf } from "../model/text/error.ts";
 import { short } from "../model/text/short.ts";
 import { MAX_BASE64, MAX_KIB, whyCostly } from "./checks/costs.ts";
 import { ALLOWED_KEYS, isKeyRefused, readPrivateKey } from "./checks/keys.ts";
@@ -166,7 +167,7 @@ function problemOfPair(material: Material, chain: readonly X509Certificate[], no
     createSecureContext({ cert: certificate, key, ca: authority });
     return undefined;
   } catch (error) {
-    return `OpenSSL refuses it (${error instanceof Error ? error.message : String(error)})`;
+    return `OpenSSL refuses it (${messageOf(error)})`;
   }
 }
 

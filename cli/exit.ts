@@ -1,4 +1,6 @@
 /** Defines the exit codes of the commands, and prints their errors. */
+
+import { messageOf } from "../model/text/error.ts";
 import { visible } from "./terminal.ts";
 
 /** The exit codes of all commands. */
@@ -27,9 +29,7 @@ export async function runCommand(work: () => Promise<number | undefined>): Promi
   try {
     process.exitCode = (await work()) ?? EXIT.ok;
   } catch (error) {
-    process.stderr.write(
-      `redis-ha: ${visible(error instanceof Error ? error.message : String(error)).replaceAll("\n", "\n  ")}\n`,
-    );
+    process.stderr.write(`redis-ha: ${visible(messageOf(error)).replaceAll("\n", "\n  ")}\n`);
     process.exitCode = error instanceof Problem ? error.code : EXIT.failed;
   }
 }

@@ -11,6 +11,7 @@ import { parseJson } from "../model/limits/long-values.ts";
 import { ADMIN_PORT, HANDLERS_LABELS, NODE_AGENT, OWN_LABELS } from "../model/names.ts";
 import { type GroupStatus, STATUS_VERSION, type StatusAnswer } from "../model/status/status.ts";
 import { mergeTimelines } from "../model/status/timeline.ts";
+import { messageOf } from "../model/text/error.ts";
 import { isWellFormed } from "./status/well-formed.ts";
 import type { Target } from "./target.ts";
 import { harmlessValue } from "./terminal.ts";
@@ -156,7 +157,7 @@ export function reasonOf(error: unknown): string {
   if (error instanceof KubeError && error.status === 403)
     return `you may not reach the handlers through the API server (${error.message}); this needs the rights to list pods and to use pods/portforward in the namespace of redis-ha`;
   if (isNotFound(error)) return `the handlers were not found (${(error as Error).message}); try again, or run redis-ha doctor`;
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }
 
 /** One status for each group, sorted by name. */

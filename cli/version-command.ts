@@ -6,6 +6,7 @@ import { PATH } from "../kube/paths.ts";
 import { selects, withLabels } from "../kube/selector.ts";
 import type { Pod } from "../kube/types.ts";
 import { HANDLERS_LABELS, NODE_AGENT, OWN_LABELS } from "../model/names.ts";
+import { messageOf } from "../model/text/error.ts";
 import { EXIT, runCommand } from "./exit.ts";
 import { allNamespacesOption, namespaceOption } from "./global-flags.ts";
 import { onCluster, type Target, type TargetFlags, withCluster } from "./target.ts";
@@ -53,7 +54,7 @@ async function showVersions(flags: Flags): Promise<number> {
   try {
     if (flags.client !== true) cluster = await onCluster(flags, (target) => progress("asking the cluster", readVersions(target)));
   } catch (error) {
-    if (!(error instanceof NoContext)) problem = error instanceof Error ? error.message : String(error);
+    if (!(error instanceof NoContext)) problem = messageOf(error);
   }
   if (flags.json === true) print(JSON.stringify({ client: VERSION, cluster, problem }, null, 2));
   else {

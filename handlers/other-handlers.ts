@@ -8,8 +8,8 @@ import { PATH } from "../kube/paths.ts";
 import { withLabels } from "../kube/selector.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../model/names.ts";
+import { hasEnded } from "../model/workloads/job-pods.ts";
 import type { Logger } from "../report/log.ts";
-import { hasEnded } from "./observe/watch/pod-fact.ts";
 
 const ASK_EVERY_MS = 500;
 const HOW_TO_CONTINUE =

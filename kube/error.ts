@@ -75,3 +75,6 @@ export function errorFromAnswer(what: string, status: number, body: string, retr
   }
   return new KubeError({ status, reason, message: `${what}: ${status} ${message || reason}`, retryAfterMs });
 }
+
+/** Whether an admission policy refused the request. */
+export const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);

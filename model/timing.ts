@@ -23,6 +23,8 @@ export { ARGO_CD_MS, LOOKUP_MS, WRITE_AGAIN_MS } from "./timing/lookups.ts";
 export { NAMES, SERVICES } from "./timing/names.ts";
 // When a silent pod is given up, and how the node agent ends the connections to it.
 export { GIVE_UP, SWEEP } from "./timing/node-agent.ts";
+// The claims of a pool, and a group's PodDisruptionBudgets and NetworkPolicies.
+export { BUDGET_STEADY_MS, CLOSE_TRAFFIC_AFTER_MS, DETACH_MS, POD_OVERDUE_MS, ZONE_WAIT_MS } from "./timing/objects.ts";
 // The Lease of the leader, and the rounds that run on a timer.
 export { LEADERSHIP, LEAVING, ROUTINE } from "./timing/rounds.ts";
 // The wait for kube-proxy, the patch of the master Service, and the disconnection of clients.

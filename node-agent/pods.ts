@@ -2,12 +2,13 @@
  * Decides from pods which addresses the agent may act on. It reads only what a tenant cannot change on a running pod:
  * the status and the spec. A label can only exclude a pod. Pure.
  */
-import { hasEnded, hasNoSandbox, isGivenUp } from "../handlers/observe/watch/pod-fact.ts";
+import { hasNoSandbox, isGivenUp } from "../handlers/observe/watch/pod-fact.ts";
 import { admittedSettings, groupOf } from "../handlers/observe/watch/pod-spec.ts";
 import { type Fields, METADATA, pick } from "../kube/pick.ts";
 import type { Pod } from "../kube/types.ts";
 import type { Address } from "../model/facts.ts";
 import { SENTINEL_PORT } from "../model/names.ts";
+import { hasEnded } from "../model/workloads/job-pods.ts";
 
 const CONTAINER = { env: { name: true, value: true } } as const;
 const ADDRESSES: Fields<Pod> & object = {

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { EventEmitter, once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { REPLAY_ID_PREFIX, type Replay } from "../../model/archive/archiver.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { Endpoint } from "../stream/connection.ts";
 import type { Feed } from "./feed.ts";
 import { keepPersistedFields } from "./field-expiry.ts";
@@ -33,7 +34,7 @@ export class Player {
     this.#run().catch((error: unknown) => {
       this.#feed?.close();
       if (error instanceof SourceError && error.lineage) this.#set({ lineage: error.lineage });
-      this.#set({ stage: "refused", error: error instanceof Error ? error.message : String(error), progress: undefined });
+      this.#set({ stage: "refused", error: messageOf(error), progress: undefined });
     });
   }
 

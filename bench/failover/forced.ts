@@ -3,7 +3,9 @@
  * that each kill causes exactly one promotion: the new master's previous replication ID (`master_replid2`) must be the
  * ID of the killed master.
  */
-import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+
+import { messageOf } from "../../model/text/error.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { quantile } from "../quantile.ts";
 import { FAULTS } from "./faults.ts";
 import type { RedisHaStack } from "./redis-ha-stack.ts";

@@ -3,11 +3,12 @@
  * cannot write and how many writes are lost, for redis-ha and for the compared solutions (sentinel-stack/README.md).
  */
 import { arch, availableParallelism, totalmem } from "node:os";
+import { messageOf } from "../../model/text/error.ts";
 import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
 import { untilGuarded } from "../../scripts/driver/lost-node.ts";
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { FAULTS, type Fault } from "./faults.ts";

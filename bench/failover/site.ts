@@ -3,10 +3,11 @@
  * with its clients (a `Stack`) has its own namespace.
  */
 
+import { messageOf } from "../../model/text/error.ts";
 import { heal, nodeNames } from "../../scripts/cluster/cluster.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
-import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";
 import { untilWebhookAnswers } from "../../test/e2e/lib/installation.ts";
 import { PlainStack } from "./plain-stack.ts";

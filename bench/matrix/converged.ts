@@ -1,5 +1,7 @@
 /** Measures how long a group takes to become whole (fully healthy) again after faults (INV3 in bench/README.md). */
-import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+
+import { messageOf } from "../../model/text/error.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { CONVERGED_MS } from "./judge.ts";
 
 /**

@@ -5,12 +5,13 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { messageOf } from "../../model/text/error.ts";
 import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { untilGuarded } from "../../scripts/driver/lost-node.ts";
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { commit, withCommit } from "../../test/e2e/lib/commit.ts";
 import { untilSettled } from "../../test/e2e/lib/settled.ts";

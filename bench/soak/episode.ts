@@ -4,7 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { LABEL } from "../../model/names.ts";
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+import { messageOf } from "../../model/text/error.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import type { Random } from "../../test/simulation/world/random.ts";
 import { EXPECTED } from "../failover/redis-ha-stack.ts";
 import { converged } from "../matrix/converged.ts";

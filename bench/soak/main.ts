@@ -6,10 +6,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, loadavg } from "node:os";
 import { SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { chooseKubernetes } from "../../scripts/cluster/build/all.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { fullName } from "../../scripts/cluster/images/catalog.ts";
-import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { commit } from "../../test/e2e/lib/commit.ts";
 import { diagnose } from "../../test/e2e/lib/diagnose.ts";

@@ -13,6 +13,7 @@ import { loadScratch, snapshotOf } from "../../archive/sidecar/scratch.ts";
 import { type Annotated, sourceOf, storeOf, type Wanted } from "../../archive/sidecar/sources.ts";
 import type { ReplayProgress } from "../../model/archive/archiver.ts";
 import { type ArchiverSettings, settingsFromEnv } from "../../model/settings/archive-settings.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { EXIT } from "../exit.ts";
 
 const PROGRESS_MS = 500;
@@ -80,7 +81,7 @@ export async function runTask(name: keyof typeof TASKS, flags: object): Promise<
   try {
     await TASKS[name](settingsFromEnv(process.env), flags as never, show);
   } catch (error) {
-    tell({ error: error instanceof Error ? error.message : String(error) });
+    tell({ error: messageOf(error) });
     process.exitCode = EXIT.failed;
   }
 }

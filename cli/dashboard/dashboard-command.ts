@@ -1,6 +1,7 @@
 /** `redis-ha dashboard` opens the handlers' status page in the browser, through a proxy server on this machine. */
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { messageOf } from "../../model/text/error.ts";
 import { Problem, runCommand } from "../exit.ts";
 import { onCluster, type TargetFlags, withCluster } from "../target.ts";
 import { print, progress } from "../terminal.ts";
@@ -27,7 +28,7 @@ export function dashboardCommand(): Command {
           const proxy = createPodProxy(target);
           // Try the page before the browser opens: an error message is more useful than an empty page.
           const opening = proxy.open("/", AbortSignal.timeout(15_000)).catch((error: unknown) => {
-            throw new Problem(`the page cannot be reached: ${error instanceof Error ? error.message : String(error)}`);
+            throw new Problem(`the page cannot be reached: ${messageOf(error)}`);
           });
           const first = await progress("looking for the page", opening);
           first.destroy();

@@ -8,6 +8,7 @@ import type { Asset } from "../../handlers/page/build.ts";
 import { pageAssets } from "../../handlers/page/server/assets.ts";
 import { PAGE_PATH } from "../../handlers/page/server/page-paths.ts";
 import { SECURITY_HEADERS } from "../../handlers/page/server/routes.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { portOf } from "../serve/listen.ts";
 import type { PodProxy } from "./dashboard-proxy.ts";
 
@@ -23,7 +24,7 @@ export async function startDashboard(proxy: PodProxy, port: number): Promise<Das
   const server = createServer((request, response) => {
     answer(proxy, files, request, response).catch((error: unknown) => {
       if (response.headersSent) response.destroy();
-      else refuse(response, 502, `redis-ha cannot be reached: ${error instanceof Error ? error.message : String(error)}`);
+      else refuse(response, 502, `redis-ha cannot be reached: ${messageOf(error)}`);
     });
   });
   await new Promise<void>((resolve, reject) => {

@@ -23,6 +23,7 @@ import type {
 } from "../../kube/types.ts";
 import { ANNOTATION, DEPLOYMENT, LABEL, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { Problem } from "../exit.ts";
 import { ownPods, POD_ANSWER, proxyPath } from "../handlers.ts";
 import { listSeparateHandlers } from "../install/separate-handlers.ts";
@@ -49,7 +50,7 @@ export async function gather(target: Target): Promise<Facts> {
   const forbidden: string[] = [];
   // If the API server does not answer, stop: a report would only list every part as not checked.
   const version = await kube.get<{ major: string; minor: string }>("/version").catch((error: unknown) => {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     if (isUnavailable(error)) throw new Problem(`could not read the cluster: ${why}`);
     unread.push(`the version of Kubernetes: ${why}`);
     return undefined;
@@ -59,7 +60,7 @@ export async function gather(target: Target): Promise<Facts> {
       return await work;
     } catch (error) {
       if (lacksRight(error)) forbidden.push(what);
-      else if (!isNotFound(error)) unread.push(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+      else if (!isNotFound(error)) unread.push(`${what}: ${messageOf(error)}`);
       return undefined;
     }
   };

@@ -4,6 +4,7 @@ import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { amountOf } from "../../model/servers/resources.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { type Remark, SERVER_CHECKS } from "../../webhook/pod/server-checks.ts";
 import { type NewestPod, ofServers, printedPodsOf } from "./group-pods.ts";
 import { placeOfOption } from "./option-place.ts";
@@ -15,7 +16,6 @@ import { placeOfOption } from "./option-place.ts";
 const HEADROOM = { advised: 2, risky: 1.5 } as const;
 /** `maxmemory 1gb` under a limit of `2G` is about twice, although the units differ by 7 %. */
 const TOLERANCE = 0.9;
-const MIB = 1024 * 1024;
 
 const reserve = ({ workload, server }: NewestPod, bytes: number): Advice =>
   ADVICE.reserveMemory(workload, server?.name ?? "redis", bytes);

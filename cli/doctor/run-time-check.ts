@@ -2,7 +2,7 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import type { GroupId } from "../../model/facts.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { listed } from "../../model/text/short.ts";
 import { type Check, type Finding, finding } from "./findings.ts";
 import { ofNewestPods } from "./group-pods.ts";

@@ -4,12 +4,13 @@ import { buffer } from "node:stream/consumers";
 import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 import { isNode, LineCounter } from "yaml";
 import FIELD_TYPES from "../../kube/field-types.json" with { type: "json" };
+import { MIB } from "../../model/text/amounts.ts";
 import { nearestName } from "../../model/text/nearest.ts";
 import { listed } from "../../model/text/short.ts";
 import { asObject, at, type JsonObject } from "../../webhook/json.ts";
 import { Problem } from "../exit.ts";
 import { fieldMistakes } from "./field-mistakes.ts";
-import { LIMIT, MIB, type Parsed, parseYaml, type Refuse } from "./kubectl-yaml.ts";
+import { LIMIT, type Parsed, parseYaml, type Refuse } from "./kubectl-yaml.ts";
 
 export interface Source {
   /** the file's path or the words "standard input", for use in messages */

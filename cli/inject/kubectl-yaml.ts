@@ -3,9 +3,9 @@
  * stays text in its tree, so it is printed as it was spelled. Pure.
  */
 import { Composer, type Document, isAlias, isScalar, isSeq, Lexer, type ParsedNode, Parser, type Scalar } from "yaml";
+import { MIB } from "../../model/text/amounts.ts";
 import { asObject, type Json } from "../../webhook/json.ts";
 
-export const MIB = 1024 * 1024;
 /** For one file (docs/command-line.md). A token costs the parser about 400 bytes of memory. */
 export const LIMIT = { bytes: 32 * MIB, objects: 10_000, tokens: 4_000_000, levels: 200, aliasedBytes: 16 * MIB } as const;
 const TOO_DEEP = `lists and mappings are nested more than ${LIMIT.levels} levels deep, which is the limit`;

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
+import { messageOf } from "../../model/text/error.ts";
 import { runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
@@ -66,7 +67,7 @@ const nothing = ({ namespace }: Target): string =>
 async function watch(target: Target, group: string | undefined, flags: Flags): Promise<void> {
   let before = "";
   for (;;) {
-    const groups = await read(target, group).catch((error: unknown) => (error instanceof Error ? error.message : String(error)));
+    const groups = await read(target, group).catch(messageOf);
     const text = typeof groups === "string" ? groups : render(groups, group, flags, target);
     const compared = typeof groups === "string" ? groups : essential(groups, flags);
     if (process.stdout.isTTY === true) {

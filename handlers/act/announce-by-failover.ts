@@ -7,11 +7,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { LAST_PRIORITY } from "../../model/servers/announcement.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { SENTINELS } from "../../model/timing.ts";
-import { failoverStateOf, flatFields, WAIT_START } from "../observe/servers/replies.ts";
+import { failoverStateOf, WAIT_START } from "../observe/servers/replies.ts";
 import { type Choice, choiceOf, type ReplicaSeen, replicasSeen } from "../observe/servers/sentinel-choice.ts";
 import { LinkError } from "../redis/calls.ts";
-import { type ActContext, messageOf, NOT_LEADING, sentinelLink } from "./context.ts";
+import { flatFields } from "../redis/reply-fields.ts";
+import { type ActContext, NOT_LEADING, sentinelLink } from "./context.ts";
 import { askVote } from "./votes.ts";
 
 const POLL_MS = 15;

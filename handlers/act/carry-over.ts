@@ -6,12 +6,13 @@ import type { Difference } from "../../model/adoption/comparison.ts";
 import { MARK } from "../../model/names.ts";
 import type { CarryOverAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { listed, short } from "../../model/text/short.ts";
 import { isRole, printableName } from "../../model/users/acl-users.ts";
 import { attemptsAt, type CarryAttempts } from "../observe/servers/carry-attempts.ts";
 import { isRefusal } from "../observe/servers/refusal.ts";
 import type { Link } from "../redis/link.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
+import { type ActContext, type ActResult, DONE, failed, refused } from "./context.ts";
 import { BATCH, sendUsers } from "./copy-users.ts";
 
 type Setting = Extract<Difference, { readonly kind: "setting" }>;

@@ -88,6 +88,3 @@ export const serverOf = (context: ActContext, member: MemberFact): Server => ({
 });
 export const serversOf = (context: ActContext, members: readonly MemberFact[]): Server[] =>
   members.map((member) => serverOf(context, member));
-
-/** The text of any thrown value. */
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,9 +1,10 @@
 /** Makes a master a replica, and confirms that with ROLE (docs/design/hand-over.md). Used by hand-over, adoption, release and fence. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import type { Link } from "../redis/link.ts";
-import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
+import { type ActContext, NOT_LEADING } from "./context.ts";
 
 /** Returns the command that pauses writes for `ms` milliseconds. */
 export const pauseFor = (ms: number): readonly string[] => ["CLIENT", "PAUSE", String(ms), "WRITE"];

@@ -5,7 +5,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MemberFact } from "../../model/facts.ts";
 import { FAILOVER } from "../../model/timing.ts";
-import { failoverStateOf, flatFields, WAIT_START } from "../observe/servers/replies.ts";
+import { failoverStateOf, WAIT_START } from "../observe/servers/replies.ts";
+import { flatFields } from "../redis/reply-fields.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 
 /** How many times the sentinels are asked again, at most. */

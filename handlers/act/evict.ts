@@ -1,26 +1,10 @@
-/** Evicts a pod, so that its workload creates it in a better place. */
-import type { Kube } from "../../kube/client.ts";
+import { requestEviction } from "../../kube/eviction.ts";
 import { PATH } from "../../kube/paths.ts";
-import { LABEL, MANAGED_BY, MARK } from "../../model/names.ts";
+import { MARK } from "../../model/names.ts";
 import type { EvictAction, RecordMovesAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, NOT_LEADING, refused } from "./context.ts";
 import { patched } from "./marks.ts";
-
-/** The API server refuses an eviction that a disruption budget does not allow. */
-export function requestEviction(
-  kube: Kube,
-  { namespace, name, uid, resourceVersion }: Readonly<{ namespace: string; name: string; uid: string; resourceVersion?: string }>,
-  options: { readonly dryRun?: ["All"] } = {},
-): Promise<unknown> {
-  return kube.create(PATH.pods(namespace, name, "eviction"), {
-    apiVersion: "policy/v1",
-    kind: "Eviction",
-    // The admission policy redis-ha-handlers-objects demands this label of the handlers.
-    metadata: { namespace, name, labels: { [LABEL.managedBy]: MANAGED_BY } },
-    deleteOptions: { preconditions: { uid, resourceVersion }, ...options },
-  });
-}
 
 export async function recordMoves(context: ActContext, { record }: RecordMovesAction | EvictAction): Promise<ActResult> {
   const service = context.facts.masterService;

@@ -2,7 +2,8 @@
 
 import { REASON } from "../../model/reasons.ts";
 import type { BreakCopyAction, TuneCopiesAction } from "../../model/servers/full-sync-actions.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused } from "./context.ts";
+import { messageOf } from "../../model/text/error.ts";
+import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused } from "./context.ts";
 
 export async function tuneCopies(context: ActContext, { server, settings, message }: TuneCopiesAction): Promise<ActResult> {
   const link = context.links.anyLinkAt(server.address);

@@ -1,18 +1,12 @@
 /** Takes over a further Service, or gives one back. Each write holds only for the version on which its policy has decided. */
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
-import type { ReturnServiceAction, ServiceCandidate, TakeServiceAction } from "../../model/adoption/services.ts";
-import type { GroupId } from "../../model/facts.ts";
-import { LABEL, MARK } from "../../model/names.ts";
+import type { ReturnServiceAction, TakeServiceAction } from "../../model/adoption/services.ts";
 import { REASON } from "../../model/reasons.ts";
+import { followerMarks } from "../decide/objects/service-marks.ts";
 import type { ActContext, ActResult } from "./context.ts";
 import { giveFollowerBack } from "./give-back.ts";
 import { patched } from "./marks.ts";
-
-export function followerMarks({ resourceVersion, original, podHostname }: ServiceCandidate, { cluster }: GroupId): object {
-  const annotations = { ...original, [MARK.follows]: "true", ...(podHostname && { [MARK.podHostname]: podHostname }) };
-  return { metadata: { resourceVersion, labels: { [LABEL.cluster]: cluster }, annotations } };
-}
 
 export async function takeService(context: ActContext, { service }: TakeServiceAction): Promise<ActResult> {
   const { kube, group, learnService, say } = context;

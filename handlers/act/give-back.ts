@@ -9,10 +9,11 @@ import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
 import { LABEL, MARK, REQUEST } from "../../model/names.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { TRANSFER } from "../../model/timing.ts";
 import { followsMaster, serviceFact } from "../observe/services/service-fact.ts";
 import { disownGivenBack } from "../observe/services/spec-ownership.ts";
-import { type ActContext, messageOf, NOT_LEADING } from "./context.ts";
+import { type ActContext, NOT_LEADING } from "./context.ts";
 
 /** The step of the linear backoff between retries, in ms. */
 const WAIT_MS = 50;

@@ -11,8 +11,8 @@ import { copyOf } from "../../model/text/short.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import type { SentinelAnswer } from "../decide/rules/hold.ts";
 import { HELLO_CHANNEL, helloCheckOf } from "../observe/servers/hello-check.ts";
-import { flatFields } from "../observe/servers/replies.ts";
 import { LinkError } from "../redis/calls.ts";
+import { flatFields } from "../redis/reply-fields.ts";
 import { type ActContext, sentinelLink } from "./context.ts";
 import { firstAnswers } from "./first-answers.ts";
 

@@ -10,10 +10,11 @@ import { GIVEN_UP, IN_SYNC_GATE, LABEL, MARK, MAY_END, REQUEST } from "../../mod
 import type { ClaimAction, MarkPodAction, MarkServiceAction, RecordClaimsAction, RestoreRecordAction } from "../../model/plan.ts";
 import { CLAIM_REASON, REASON } from "../../model/reasons.ts";
 import type { RecordTuningAction } from "../../model/servers/full-sync-actions.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { joinedClaimsText } from "../../model/volumes/joined-claims.ts";
 import { masterRecordOf } from "../decide/rules/route-patch.ts";
 import { haltText } from "../observe/services/service-fact.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
+import { type ActContext, type ActResult, DONE, failed, refused } from "./context.ts";
 
 /** Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. */
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";

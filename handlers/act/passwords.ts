@@ -1,11 +1,12 @@
 /** Changes the passwords that a Redis or a Sentinel accepts and uses. The steps come from decide/users/password.ts. */
 import type { GroupFacts } from "../../model/facts.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { ChangePasswordAction, Login, PasswordStep, SettlePasswordsAction } from "../../model/users/passwords.ts";
 import { noteAuthPass } from "../observe/servers/logins.ts";
 import { addressIn } from "../observe/servers/logins-log.ts";
 import type { Link } from "../redis/link.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
+import { type ActContext, type ActResult, DONE, failed, refused } from "./context.ts";
 import { DISCONNECT } from "./demote.ts";
 
 const MAX_REPLICAS = 100;

@@ -2,23 +2,15 @@
 import type { Address, MemberFact, PauseState } from "../../model/facts.ts";
 import { livingSentinels, sameAddress } from "../../model/members.ts";
 import type { PauseAction, UnpauseAction } from "../../model/plan.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { FAILOVER, LEADERSHIP, TRANSFER } from "../../model/timing.ts";
 import { HELD, MAX_LAG, type SentinelAnswer, whyPauseStays } from "../decide/rules/hold.ts";
 import { isEnding, STOP_MARK, STOP_PARAMETER } from "../decide/rules/stopping.ts";
-import { flatFields, isMasterRole } from "../observe/servers/replies.ts";
+import { isMasterRole } from "../observe/servers/replies.ts";
 import { LinkError } from "../redis/calls.ts";
 import type { Link } from "../redis/link.ts";
-import {
-  type ActContext,
-  type ActResult,
-  DONE,
-  failed,
-  knownAddressOf,
-  messageOf,
-  NOT_LEADING,
-  redisLink,
-  refused,
-} from "./context.ts";
+import { flatFields } from "../redis/reply-fields.ts";
+import { type ActContext, type ActResult, DONE, failed, knownAddressOf, NOT_LEADING, redisLink, refused } from "./context.ts";
 import { pauseFor } from "./demote.ts";
 import { askSentinel } from "./hello.ts";
 

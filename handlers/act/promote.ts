@@ -9,6 +9,7 @@ import type { Address, MemberFact } from "../../model/facts.ts";
 import { hasResigned, majorityOf, memberAt, nameAt, ownRedis, type RedisMember } from "../../model/members.ts";
 import type { PromoteAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { CONNECTION, FAILOVER } from "../../model/timing.ts";
 import { isMasterRole, redisFact } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
@@ -18,7 +19,6 @@ import {
   type ActResult,
   DONE,
   failed,
-  messageOf,
   NOT_LEADING,
   redisLink,
   refused,

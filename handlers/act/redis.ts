@@ -4,19 +4,10 @@ import type { Address } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
 import type { AttachAction, ConfigureRedisAction, DemoteUnusedAction, ResumeAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { isMasterRole } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
-import {
-  type ActContext,
-  type ActResult,
-  DONE,
-  failed,
-  messageOf,
-  NOT_LEADING,
-  redisLink,
-  refused,
-  type Server,
-} from "./context.ts";
+import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, redisLink, refused, type Server } from "./context.ts";
 import { replaceLoop } from "./newest-loop.ts";
 import { replicationOf } from "./replication-info.ts";
 

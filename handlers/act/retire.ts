@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { ROUTING, TRANSFER } from "../../model/timing.ts";
-import { flatFields } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
+import { flatFields } from "../redis/reply-fields.ts";
 import { type ActContext, NOT_LEADING, type Server } from "./context.ts";
 import { cutLate, cutLater, killClients, untilRouted } from "./cut.ts";
 import { type Demotion, demote, isDemoted } from "./demote.ts";

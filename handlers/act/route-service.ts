@@ -10,12 +10,13 @@ import type { Address, GroupId, MasterRecord, PodFact, ServiceFact } from "../..
 import { firstMasterMessage, nameAt } from "../../model/members.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { ROUTING } from "../../model/timing.ts";
 import { isVerdict } from "../decide/rules/api-answer.ts";
 import { whyNotRouted } from "../decide/rules/master-selector.ts";
 import { type ChangeDetails, type ChangeOfMaster, routePatch } from "../decide/rules/route-patch.ts";
 import { isOwn, serviceFact } from "../observe/services/service-fact.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, refused } from "./context.ts";
+import { type ActContext, type ActResult, DONE, failed, refused } from "./context.ts";
 import { cutAfterRouting } from "./cut.ts";
 import { Stopwatch } from "./keep-timeline.ts";
 import { Late, Tries } from "./tries.ts";

@@ -16,10 +16,11 @@ import type {
   SetSentinelAction,
 } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { mayBeReset } from "../decide/rules/sentinel-settings.ts";
-import { flatFields } from "../observe/servers/replies.ts";
-import { type ActContext, type ActResult, DONE, failed, messageOf, NOT_LEADING, refused, sentinelLink } from "./context.ts";
+import { flatFields } from "../redis/reply-fields.ts";
+import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, sentinelLink } from "./context.ts";
 import { askSentinel, introduce, sayHello } from "./hello.ts";
 import { askVote } from "./votes.ts";
 

@@ -1,10 +1,11 @@
 /** Gives all servers and sentinels the password that a client has set on one (decide/users/run-time-password.ts). */
 import type { PodFact } from "../../model/facts.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { SetPassword } from "../observe/servers/logins-run-time.ts";
-import { flatFields } from "../observe/servers/replies.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
-import { type ActContext, type ActResult, DONE, messageOf, refused } from "./context.ts";
+import { flatFields } from "../redis/reply-fields.ts";
+import { type ActContext, type ActResult, DONE, refused } from "./context.ts";
 import { closeConnections, use } from "./passwords.ts";
 
 export async function spreadPassword(context: ActContext): Promise<ActResult> {

@@ -7,7 +7,7 @@ import type { Comparison, ComparisonResult, ServerStart } from "../../model/adop
 import type { GroupFacts } from "../../model/facts.ts";
 import { sizeOf } from "../../model/limits/size.ts";
 import type { ComparedServer } from "../../model/plan.ts";
-import { messageOf } from "../act/context.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import { compareServers } from "../decide/adoption/compare-servers.ts";
 import { type CopyPair, copyPair } from "../decide/adoption/server-pair.ts";

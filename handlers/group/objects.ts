@@ -6,7 +6,7 @@ import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { FailedWrite } from "../../model/status/failed-writes.ts";
-import { messageOf } from "../act/context.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { installationOf, isRefusedRead, missingRight, refusedSecret, reportingRefusedSecrets } from "../act/missing-rights.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import { Reconciler } from "../act/objects/reconcile.ts";

@@ -6,7 +6,7 @@
 import type { GroupFacts, MasterRecord, MemberFact, PodFact } from "../../model/facts.ts";
 import { redisMembers } from "../../model/members.ts";
 import { isClaim } from "../../model/reasons.ts";
-import { messageOf } from "../act/context.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import { mayBeOutside, outsiderCouldWin } from "../decide/adoption/adopt.ts";
 import { isHaltedForData } from "../decide/recovery/outage.ts";

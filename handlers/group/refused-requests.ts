@@ -8,7 +8,7 @@ import type { ServiceFact } from "../../model/facts.ts";
 import { REQUEST } from "../../model/names.ts";
 import type { Notice } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { messageOf } from "../act/context.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import type { GroupOptions } from "../observe/source.ts";
 

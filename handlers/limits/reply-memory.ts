@@ -3,7 +3,7 @@
  * of a reply stay in memory, because the facts refer to them.
  */
 import type { Holding, MemoryRoom } from "../../model/limits/memory-room.ts";
-import { InvalidReply } from "../redis/reply-reader.ts";
+import { InvalidReply } from "./invalid-reply.ts";
 
 /**
  * Sizes in bytes. The first `usual` bytes of each batch of replies are not counted against the namespace.

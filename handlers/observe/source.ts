@@ -14,7 +14,6 @@ import type { PlacementFacts, SpreadMemory } from "../../model/workloads/surviva
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
-import type { Pools } from "../act/claims/pools.ts";
 import type { BudgetFacts, NetworkPolicyFacts } from "../decide/objects/object-facts.ts";
 import type { CertificateMemory } from "../limits/certificate-memory.ts";
 import type { CpuBudget } from "../limits/cpu-budget.ts";
@@ -96,7 +95,8 @@ export interface GroupOptions {
   readonly forbidden?: ReadonlySet<string> | undefined;
   /** has the failures of the writes through `kube` */
   readonly failedWrites?: { lasting(): FailedWrite[]; forget(isNeedless: (write: FailedWrite) => boolean): void };
-  readonly pools?: Pools;
+  /** keeps the claims of the group's pods, in the background */
+  readonly pools?: { fact(): GroupFacts["pool"]; look(wake: () => void): void };
   /** says whether the API server refuses the new pods of one of the group's workloads */
   readonly failedCreate?: () => FailedCreate | undefined;
   readonly workloadsWant?: () => WorkloadsWant | undefined;

@@ -8,7 +8,7 @@ import { BOOT_REPORT_PARAMETER } from "../../model/names.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
 import { copyOf } from "../../model/text/short.ts";
 import { ADDRESS } from "../../model/timing.ts";
-import { flatFields } from "../observe/servers/replies.ts";
+import { flatFields } from "./reply-fields.ts";
 
 /**
  * Whether a pod still has its IP address.

@@ -6,9 +6,10 @@
 import type { Socket } from "node:net";
 import { AbstractConnector, type Redis } from "ioredis";
 import { TokenBucket } from "../../model/limits/token-bucket.ts";
+import { InvalidReply } from "../limits/invalid-reply.ts";
 import { REPLY_BYTES, type ReplyMemory } from "../limits/reply-memory.ts";
 import { connectCharged, type Peer, type TlsConnector } from "./charged-socket.ts";
-import { InvalidReply, type Reply, ReplyReader } from "./reply-reader.ts";
+import { type Reply, ReplyReader } from "./reply-reader.ts";
 import { stringLists } from "./string-lists.ts";
 
 export interface Target extends Peer {

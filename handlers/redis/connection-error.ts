@@ -1,5 +1,5 @@
 /** Classifies the errors of connections to Redis and Sentinel. */
-import { InvalidReply } from "./reply-reader.ts";
+import { InvalidReply } from "../limits/invalid-reply.ts";
 
 /**
  * The reason why a connection failed.

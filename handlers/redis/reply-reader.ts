@@ -3,6 +3,7 @@
  * pod, and some replies make the decoder of ioredis throw an error that no caller can catch (docs/design/limits.md).
  * Format: https://redis.io/docs/latest/develop/reference/protocol-spec/
  */
+import { InvalidReply } from "../limits/invalid-reply.ts";
 
 /**
  * Limits for one reply. SENTINEL REPLICAS has the largest real reply: about 1 KiB and 45 elements for each replica that
@@ -10,11 +11,6 @@
  * ioredis creates a stack trace for each error.
  */
 export const REPLY_LIMITS = { bytes: 1024 * 1024, elements: 65_536, errors: 128, depth: 4, lineBytes: 4096 } as const;
-
-/** A server sent an invalid reply. The error message never quotes the server's text. */
-export class InvalidReply extends Error {
-  override readonly name = "InvalidReply";
-}
 
 export interface Reply {
   /** a copy of the reply's bytes, which the caller may keep */

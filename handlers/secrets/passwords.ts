@@ -5,8 +5,8 @@
  */
 
 import { workloadNamed } from "../../model/advice/kubectl.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { PasswordChange, SecretPlace } from "../../model/users/passwords.ts";
-import { messageOf } from "../act/context.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import { BackgroundTask } from "../limits/background-task.ts";
 import { hashOf } from "../observe/servers/logins.ts";

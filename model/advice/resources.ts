@@ -2,7 +2,8 @@
 
 import { ANNOTATION } from "../names.ts";
 import type { Resize } from "../servers/full-syncs.ts";
-import { MIB, mebibytes } from "../status/pod-remarks.ts";
+import { mebibytes } from "../status/pod-remarks.ts";
+import { MIB } from "../text/amounts.ts";
 import { shell } from "../text/shell.ts";
 import { change, say } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace, onWorkload } from "./kubectl.ts";

@@ -1,7 +1,7 @@
 /** Advice that sends a command to one server. */
 import type { Address, GroupFacts, GroupId, OutsiderFact } from "../facts.ts";
 import { REDIS_PORT } from "../names.ts";
-import { MIB } from "../status/pod-remarks.ts";
+import { MIB } from "../text/amounts.ts";
 import { shell } from "../text/shell.ts";
 import { UNREACHABLE_PORT } from "../workloads/other-controllers.ts";
 import { change, command, look, risky, say, type Wording } from "./advice.ts";

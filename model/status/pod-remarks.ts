@@ -1,8 +1,8 @@
 /** The short texts about a pod's memory and troubles that `status` and the page share. Pure. */
+
+import { MIB } from "../text/amounts.ts";
 import type { Kill, Obstacle } from "./causes.ts";
 import type { MemberStatus, MemoryStatus } from "./status.ts";
-
-export const MIB = 1024 * 1024;
 
 /** Memory in the unit of Kubernetes' limits. */
 export const mebibytes = (bytes: number): string => `${Math.round(bytes / MIB)} MiB`;

@@ -22,3 +22,5 @@ export function bytes(count: number): string {
   }
   return `${count} B`;
 }
+
+export const MIB = 1024 * 1024;

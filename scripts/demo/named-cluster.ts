@@ -1,7 +1,8 @@
 /** Runs the demo on a cluster that the user names with --context. */
+
+import { messageOf } from "../../model/text/error.ts";
 import { projectImageName } from "../cluster/cluster.ts";
 import { connectK8s, install, isInstalled, type K8s } from "../driver/k8s.ts";
-import { messageOf } from "../driver/wait.ts";
 import { line } from "./output.ts";
 import type { DemoCluster, Way } from "./ways.ts";
 

@@ -1,14 +1,13 @@
 /** Waits for conditions, with a time limit and with progress messages. */
 import { stderr } from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../model/text/error.ts";
 
 /** The delay before the first progress message, in ms. Further messages follow every SAY_EVERY_MS. */
 const SAY_AFTER_MS = 3000;
 const SAY_EVERY_MS = 10_000;
 /** The pause in ms between two tries. It grows during a long wait, because each try costs the API server CPU time. */
 const pauseAfter = (waitedMs: number): number => Math.min(100 + waitedMs / 15, 500);
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Prints one line of progress. */
 export function say(text: string): void {

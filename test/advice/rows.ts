@@ -1,7 +1,8 @@
 /** Gives each test of advice its own namespace. Most of them wait for a state to last, so they can share that minute. */
 import { describe } from "vitest";
+import { messageOf } from "../../model/text/error.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { inOtherNamespace } from "../e2e/lib/namespace.ts";
 import { test } from "../e2e/lib/scenario.ts";
 import { Cache } from "./cache.ts";

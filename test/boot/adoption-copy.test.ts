@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { masterServiceName, REQUEST } from "../../model/names.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { forChosen, isFullRun } from "../full-run.ts";
 import type { Pod } from "./pod.ts";
 import { Running } from "./running.ts";

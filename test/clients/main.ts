@@ -2,7 +2,9 @@
  * `npm run clients -- [OPTIONS]`: measures real client libraries during faults (test/clients/README.md). `--build` only
  * builds the programs. `--docs` only writes docs/clients from the results in --json.
  */
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+
+import { messageOf } from "../../model/text/error.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import { readOptions } from "../../scripts/options.ts";
 import { writeDocs } from "./docs.ts";
 import type { Environment } from "./environment.ts";

@@ -1,5 +1,7 @@
 /** Measures one or more clients during one fault. */
-import { messageOf, say } from "../../scripts/driver/wait.ts";
+
+import { messageOf } from "../../model/text/error.ts";
+import { say } from "../../scripts/driver/wait.ts";
 import type { Environment } from "./environment.ts";
 import { type Measured, measure } from "./measure.ts";
 import { type Config, programOf } from "./programs.ts";

@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION } from "../../model/names.ts";
 import { REASON, type Reason } from "../../model/reasons.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { Cell } from "../adoption-table.ts";

@@ -4,7 +4,7 @@ import { issueLeaf } from "../../certs/authority.ts";
 import { PATH } from "../../kube/paths.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { CLAIM_SPEC, PASSWORD } from "../adoption-table.ts";
 import { type Cache, IN_GROUP, type Manifest, nameOf, ON_CLAIMS, onVolume } from "../advice/cache.ts";
 import { follow, followByHand } from "../advice/follow.ts";

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { archiveAt } from "../../scripts/driver/lost-namespace.ts";
 import { giveStoreLogin, KEY_ID, SECRET_KEY, STORE_SECRET, startStore } from "../../scripts/driver/store.ts";
 import { type Cache, IN_GROUP, type Manifest, nameOf, ON_CLAIMS, onVolume } from "../advice/cache.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, MARK } from "../../model/names.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { IN_GROUP } from "../advice/cache.ts";
 import { follow } from "../advice/follow.ts";
 import { doctor, untilAdvised, untilPassed, untilPrinted } from "../advice/printed.ts";

@@ -5,7 +5,7 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { MAX_NAME_LENGTH } from "../../model/names.ts";
-import { messageOf } from "../../scripts/driver/wait.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { test } from "./lib/scenario.ts";
 
 test("a PodDisruptionBudget with an overlong name, or a name that is not ASCII, is refused in a namespace without a group", async ({

@@ -5,8 +5,9 @@
  */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
-import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { dedicate } from "./lib/dedicated.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";

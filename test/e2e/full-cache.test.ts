@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { isReady } from "../../scripts/driver/group.ts";
 import type { K8s } from "../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";

@@ -6,9 +6,10 @@ import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { LABEL, REDIS_PORT } from "../../model/names.ts";
+import { messageOf } from "../../model/text/error.ts";
 import type { Target } from "../../scripts/driver/client-pod.ts";
 import { Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
-import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { scaleRedisHa } from "./lib/installation.ts";
 import { test } from "./lib/scenario.ts";
 

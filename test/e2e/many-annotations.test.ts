@@ -6,7 +6,7 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import { ANNOTATION } from "../../model/names.ts";
-import { messageOf } from "../../scripts/driver/wait.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { plainPod } from "./lib/admission-load.ts";
 import { inOtherNamespace } from "./lib/namespace.ts";
 import { test } from "./lib/scenario.ts";

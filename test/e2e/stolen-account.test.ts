@@ -14,8 +14,9 @@ import { createTransport } from "../../kube/transport.ts";
 import type { Pod, Service } from "../../kube/types.ts";
 import { IN_SYNC_GATE, LABEL, LEASE, MANAGED_BY, MARK, REQUEST } from "../../model/names.ts";
 import { parseSettings } from "../../model/settings/settings.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { accessOf, type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
-import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
 
 /** The ServiceAccount of the handlers. */

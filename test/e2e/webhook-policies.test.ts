@@ -5,8 +5,9 @@
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
+import { messageOf } from "../../model/text/error.ts";
 import { WHOLE_MS } from "../../scripts/driver/group.ts";
-import { messageOf, waitUntil } from "../../scripts/driver/wait.ts";
+import { waitUntil } from "../../scripts/driver/wait.ts";
 import { test } from "./lib/scenario.ts";
 
 const EXPECTED = { replicas: 1, sentinels: 2 };

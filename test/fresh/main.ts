@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Command, Option } from "commander";
+import { messageOf } from "../../model/text/error.ts";
 import { down } from "../../scripts/cluster/lifecycle.ts";
 import { CACHE, PROJECT } from "../../scripts/cluster/paths.ts";
 import { HOST_OF_CLUSTER, requirePrerequisites } from "../../scripts/cluster/prerequisites.ts";
 import { run, runAttached } from "../../scripts/cluster/process.ts";
 import { step } from "../../scripts/cluster/progress.ts";
 import { listClusters } from "../../scripts/cluster/state.ts";
-import { messageOf } from "../../scripts/driver/wait.ts";
 import { inSystem, makeSystem, removeSystem, type User } from "./system.ts";
 
 const SYSTEMS = { "debian-12": "bookworm", "debian-13": "trixie" } as const;

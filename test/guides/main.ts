@@ -4,10 +4,10 @@
  */
 import { argv } from "node:process";
 import { parseArgs } from "node:util";
+import { messageOf } from "../../model/text/error.ts";
 import { down, up } from "../../scripts/cluster/cluster.ts";
 import { listClusters } from "../../scripts/cluster/state.ts";
 import { connectK8s, installFromSources, type K8s } from "../../scripts/driver/k8s.ts";
-import { messageOf } from "../../scripts/driver/wait.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
 import { GUIDES } from "./guides.ts";
 import { runGuide } from "./run.ts";

@@ -3,11 +3,12 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env, execPath } from "node:process";
+import { messageOf } from "../../model/text/error.ts";
 import { bundle } from "../../scripts/bundle/bundle.ts";
 import { kubectlCommand } from "../../scripts/cluster/operate.ts";
 import { type RunResult, run } from "../../scripts/cluster/process.ts";
 import { startStore } from "../../scripts/driver/store.ts";
-import { messageOf, say, waitUntil } from "../../scripts/driver/wait.ts";
+import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { type Block, blocksOf, missingLine, withWords } from "./blocks.ts";
 import { WITH_STORE } from "./guides.ts";
 

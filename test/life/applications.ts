@@ -1,6 +1,6 @@
 /** The manifests of three applications with a plain Redis. None of them knows of redis-ha. */
 import { hash } from "node:crypto";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import type { Login } from "./client/libraries.ts";
 
 /** What changes from one release of an application to the next. */

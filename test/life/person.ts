@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { LABEL, REDIS_PORT } from "../../model/names.ts";
 import { REASON } from "../../model/reasons.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { follow } from "../advice/follow.ts";
 import { eventsSoFar } from "../e2e/lib/events.ts";
 import type { Life } from "./life.ts";

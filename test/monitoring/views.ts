@@ -5,9 +5,9 @@ import { redisFact } from "../../handlers/observe/servers/replies.ts";
 import type { GroupView } from "../../handlers/observe/source.ts";
 import type { GroupFacts, RedisFact } from "../../model/facts.ts";
 import { freshMemory, type Memory } from "../../model/memory.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
 import type { Reach } from "../../model/status/unreached.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { change, expand, type Situation } from "../scenarios/expand.ts";
 import { START } from "../scenarios/words.ts";
 

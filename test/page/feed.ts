@@ -8,7 +8,7 @@ import { createNews } from "../../handlers/page/server/news.ts";
 import { servePage } from "../../handlers/page/server/routes.ts";
 import type { PageSource } from "../../handlers/page/server/server-sent-events.ts";
 import { REASON } from "../../model/reasons.ts";
-import { MIB } from "../../model/status/pod-remarks.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { readOptions } from "../../scripts/options.ts";
 import type { Situation } from "../scenarios/expand.ts";
 import { failover, handover, recorder, recordOf, STORE, viewOf } from "./group-view.ts";

@@ -1,28 +1,36 @@
-/**
- * Each folder imports only what the table of docs/reference/source-folders.md allows. Imports of types count too. The linter finds
- * import cycles (noImportCycles).
- */
+/** Imports point only downward. Imports of types count too. The linter finds import cycles (noImportCycles). */
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isStringLiteral } from "typescript/unstable/ast/is";
 import { API } from "typescript/unstable/sync";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
-/** The top folders that are not the product. Any other folder with TypeScript needs a row in the table. */
-const TOOLS = ["scripts", "demo", "site"];
-const TESTS = ["test", "bench"];
-const FILES = globSync("*/**/*.ts", { cwd: ROOT, exclude: [...TESTS, "**/node_modules", "**/dist", "results"] });
-const PRODUCT = FILES.filter((file) => !TOOLS.some((folder) => file.startsWith(`${folder}/`)));
+const FILES = globSync("*/**/*.ts", { cwd: ROOT, exclude: ["test", "bench", "**/node_modules", "**/dist", "results"] });
+const PRODUCT = FILES.filter((file) => !file.startsWith("scripts/"));
 
-const folderOf = (file: string): string => `${dirname(file)}/`;
-const pathsIn = (cell: string): string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, path = ""]) => path);
+/**
+ * The floors inside a folder, from the top. A part imports only from the floors below its own, so the parts of one floor do
+ * not know each other. "." stands for the files of the folder itself.
+ */
+const FLOORS: Readonly<Record<string, readonly string[]>> = {
+  "": ["cli", "node-agent", "handlers", "webhook archive", "certs", "report", "kube", "model"],
+  "handlers/": [".", "group page", "status secrets", "act", "observe", "decide redis", "limits"],
+  "webhook/": ["http", ".", "workload", "pod"],
+  "archive/": ["sidecar", "record", "read", "format play store", "stream"],
+};
 
-/** Maps each folder of the table in docs/reference/source-folders.md to the folders and files that it may import. */
-function readRules(): Map<string, string[]> {
-  const section = readFileSync(join(ROOT, "docs/reference/source-folders.md"), "utf8");
-  const rows = [...section.matchAll(/^\| (`[^|]+)\|[^|]+\|([^|]*)\|$/gm)];
-  return new Map(rows.flatMap(([, folders = "", allowed = ""]) => pathsIn(folders).map((one) => [one, pathsIn(allowed)])));
+/** Files that any floor of their folder may import: types, settings and the log, which lie beside the code that they serve. */
+const SHARED = ["kube/types.ts", "report/log.ts", "webhook/config.ts", "webhook/json.ts", "package.json"];
+
+/** Counts from the top. -1: the part of `folder` that has this file is on no floor. */
+function floorOf(file: string, folder: string): number {
+  return FLOORS[folder]?.findIndex((floor) => floor.split(" ").includes(partOf(file, folder))) ?? -1;
+}
+
+function partOf(file: string, folder: string): string {
+  const [first = "", ...rest] = file.slice(folder.length).split("/");
+  return rest.length === 0 ? "." : first;
 }
 
 /** Lists the imports of project files. Ignores imports of npm packages and Node modules. */
@@ -43,55 +51,58 @@ function readImports(): { file: string; imported: string }[] {
   }
 }
 
-const RULES = readRules();
-const IMPORTS = readImports();
+const IMPORTS = readImports().filter(({ file }) => PRODUCT.includes(file));
 
-test("the table has a row for each source folder, and for no other", () => {
-  expect([...RULES.keys()].sort()).toEqual([...new Set(PRODUCT.map(folderOf))].sort());
-});
+/** The imports of the files in `folder` that match no path of `allowed`. */
+const importsBeyond = (folder: RegExp, allowed: RegExp): typeof IMPORTS =>
+  IMPORTS.filter(({ file, imported }) => folder.test(file) && !allowed.test(imported));
 
-test("each folder imports only what docs/reference/source-folders.md allows", () => {
-  const imports = IMPORTS.filter(({ file }) => PRODUCT.includes(file));
-  expect(imports.length).toBeGreaterThan(PRODUCT.length);
-  const forbidden = imports.filter(({ file, imported }) => {
-    const shared = file.startsWith("handlers/") ? ["model/", "handlers/decide/rules/"] : ["model/"];
-    const allowed = [folderOf(file), ...shared, ...(RULES.get(folderOf(file)) ?? [])];
-    return !allowed.some((path) => imported.startsWith(path));
+describe.each(Object.keys(FLOORS))("the floors of ./%s", (folder) => {
+  test("name each part, and no other", () => {
+    const parts = new Set(PRODUCT.filter((file) => file.startsWith(folder)).map((file) => partOf(file, folder)));
+    expect(FLOORS[folder]?.flatMap((floor) => floor.split(" ")).sort()).toEqual([...parts].sort());
   });
-  expect(forbidden).toEqual([]);
-});
 
-test("the table allows no import between watch/, policies/ and act/", () => {
-  const folders = ["handlers/observe/watch/", "handlers/decide/", "handlers/act/"];
-  const overlaps = (path: string): boolean => folders.some((folder) => path.startsWith(folder) || folder.startsWith(path));
-  expect(folders.map((folder) => RULES.get(folder)?.filter(overlaps))).toEqual([[], [], []]);
-});
-
-test("handlers/ has floors: only the manager imports the loop, and the shared part imports nothing that uses it", () => {
-  const importersOf = (folder: string) =>
-    new Set(
-      IMPORTS.filter(({ file, imported }) => imported.startsWith(folder) && !file.startsWith(folder)).map(({ file }) => file),
+  test("import only downward", () => {
+    const across = IMPORTS.filter(
+      ({ file, imported }) =>
+        file.startsWith(folder) && imported.startsWith(folder) && partOf(file, folder) !== partOf(imported, folder),
     );
-  expect([...importersOf("handlers/group/")]).toEqual(["handlers/manager.ts"]);
-  const above = new Set([...importersOf("handlers/shared/")].map(folderOf));
-  expect([...above]).toEqual(expect.arrayContaining(["handlers/secrets/", "handlers/act/objects/", "handlers/observe/lookups/"]));
-  const ofShared = IMPORTS.filter(({ file }) => file.startsWith("handlers/shared/"));
-  expect(ofShared.filter(({ imported }) => above.has(folderOf(imported)))).toEqual([]);
+    expect(across.length).toBeGreaterThan(0);
+    const upward = across.filter(
+      ({ file, imported }) => !SHARED.includes(imported) && floorOf(imported, folder) <= floorOf(file, folder),
+    );
+    expect(upward).toEqual([]);
+  });
+});
+
+test("decisions import nothing that does I/O", () => {
+  expect(importsBeyond(/^handlers\/decide\//, /^(handlers\/decide\/|model\/|kube\/(types|error|selector)\.ts)/)).toEqual([]);
+});
+
+test("the watches and the actions share rules with the policies, but call none", () => {
+  const noPolicy = /^(?!handlers\/decide\/(?!rules|objects|claims))/;
+  expect(importsBeyond(/^handlers\/(observe\/(watch|servers|services)|act)\//, noPolicy)).toEqual([]);
+});
+
+test("the browser gets only the page and the model", () => {
+  const ofBrowser = /^(handlers\/page\/(browser\/|content\/|wire\.ts)|model\/)/;
+  expect(importsBeyond(/^handlers\/page\/(browser|content)\//, ofBrowser)).toEqual([]);
 });
 
 test("handlers read the machine's clock only to compare it with times of objects and certificates", () => {
   const readers = FILES.filter(
-    (file) => file.startsWith("handlers/") && /Date\.now\b/.test(readFileSync(join(ROOT, file), "utf8")),
+    (file) => /^handlers\/(?!page\/)/.test(file) && /Date\.now\b/.test(readFileSync(join(ROOT, file), "utf8")),
   );
   // The wall clock can jump, so durations and timeouts must use steadyNow (model/clock.ts).
   // Only these files may use Date.now.
   expect(readers.sort()).toEqual([
+    "handlers/act/claims/keeper.ts",
     "handlers/act/keep-timeline.ts",
     "handlers/failed-creates.ts",
     "handlers/group/observer.ts",
-    "handlers/act/claims/keeper.ts",
-    "handlers/secrets/certificates.ts",
     "handlers/observe/watch/workload-refs.ts",
+    "handlers/secrets/certificates.ts",
   ]);
 });
 

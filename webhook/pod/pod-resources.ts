@@ -4,12 +4,11 @@
  */
 
 import { thousandths } from "../../model/settings/quantity.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { at, field, type JsonObject } from "../json.ts";
 import type { Patch } from "./patch.ts";
 
 type Resource = "cpu" | "memory";
-
-const MIB = 1024 * 1024;
 
 /**
  * Raises the pod's requests and limits as far as the injected containers make it necessary. A pod with enough room

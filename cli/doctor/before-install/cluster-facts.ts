@@ -2,6 +2,7 @@
 import type { Kube } from "../../../kube/client.ts";
 import { isNotFound } from "../../../kube/error.ts";
 import type { KubeObject } from "../../../kube/types.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { Problem } from "../../exit.ts";
 import { apiRootOf, pluralOf } from "../../install/manifests.ts";
 import { readProxy } from "../proxy.ts";
@@ -23,8 +24,6 @@ export interface ClusterFacts {
 interface Node extends KubeObject {
   status?: { nodeInfo?: { kubeletVersion?: string } };
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /**
  * Reads the facts for an installation of `objects`.

@@ -2,24 +2,26 @@
 
 import type { Kube } from "../../../kube/client.ts";
 import { isConflict, isNotFound } from "../../../kube/error.ts";
+import { requestEviction } from "../../../kube/eviction.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
 import type { GroupId, MasterRecord, PoolFact } from "../../../model/facts.ts";
 import { ANNOTATION, POOL, SCALE_ROLE } from "../../../model/names.ts";
 import { REASON, type Reason } from "../../../model/reasons.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { short } from "../../../model/text/short.ts";
+import { ZONE_WAIT_MS } from "../../../model/timing.ts";
 import { MAX_CLAIMS, siblingsOf } from "../../../model/volumes/pool.ts";
 import type { Nodes } from "../../../model/workloads/nodes.ts";
 import { type Allocation, allocate } from "../../decide/claims/allocate.ts";
-import { awaitedInLostZone, ZONE_WAIT_MS } from "../../decide/claims/lost-nodes.ts";
+import { awaitedInLostZone } from "../../decide/claims/lost-nodes.ts";
 import { noClaimMessage, poolObstacleOf } from "../../decide/claims/obstacles.ts";
 import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../decide/claims/state.ts";
+import { readPool, readVolumes } from "../../observe/lookups/pool.ts";
 import { claimFact } from "../../observe/watch/claims.ts";
 import { allows, tolerates } from "../../observe/watch/scheduling.ts";
-import { messageOf } from "../context.ts";
-import { requestEviction } from "../evict.ts";
-import { readPool, readVolumes, writeRecord } from "./claims.ts";
+import { writeRecord } from "./claims.ts";
 import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, workloadOf } from "./siblings.ts";
 
 export interface KeeperOptions {

@@ -5,12 +5,12 @@
 import type { Pod } from "../../../kube/types.ts";
 import { ANNOTATION } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { short } from "../../../model/text/short.ts";
 import { claimsOf, MAX_CLAIMS, originalOf, siblingName } from "../../../model/volumes/pool.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
 import { BackgroundTask } from "../../limits/background-task.ts";
-import { messageOf } from "../context.ts";
-import { readPool } from "./claims.ts";
+import { readPool } from "../../observe/lookups/pool.ts";
 import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, type SiblingContext } from "./siblings.ts";
 
 /** Claims are not watched. They are read this often, in ms: while a pod is not scheduled, and otherwise. */

@@ -6,11 +6,11 @@ import type { GroupId } from "../../../model/facts.ts";
 import { ANNOTATION, POOL } from "../../../model/names.ts";
 import { REASON, type Reason } from "../../../model/reasons.ts";
 import { parseSettings } from "../../../model/settings/settings.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { short } from "../../../model/text/short.ts";
 import { type Pool, type PoolRecord, poolRecordText, sizeOfClaim } from "../../../model/volumes/pool.ts";
 import { type ClaimSettings, lacksModel, siblingSize } from "../../../model/volumes/sibling-spec.ts";
 import { deploymentName } from "../../decide/claims/state.ts";
-import { messageOf } from "../context.ts";
 import { siblingFor, tooSmall } from "./claims.ts";
 
 export interface SiblingContext {

@@ -4,8 +4,7 @@
  */
 import { listTrimmed } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
-import { selectorText } from "../../../kube/selector.ts";
-import type { Pod, Service } from "../../../kube/types.ts";
+import type { Service } from "../../../kube/types.ts";
 import { hostnameIn } from "../../../model/adoption/pod-hostname.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { PodFact } from "../../../model/facts.ts";
@@ -14,7 +13,7 @@ import type { GroupSettings } from "../../../model/settings/settings.ts";
 import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { readPlainNames } from "../../observe/lookups/plain-names.ts";
 import { consents, isHeadless, listsPort, selectsWorkload } from "../../observe/services/master-service.ts";
-import { isOfSameWorkload, servesThrough } from "../../observe/services/other-pods.ts";
+import { selectsOthers } from "../../observe/services/other-pods.ts";
 import { isForReading } from "../../observe/services/user-service.ts";
 import type { GroupOptions } from "../../observe/source.ts";
 import { takeOver } from "./take-over.ts";
@@ -127,15 +126,4 @@ export class ExistingService {
     // After a conflict, the policy `furtherServices` takes it.
     return result === "taken" || result === "retry" ? service : undefined;
   }
-}
-
-/** Whether the Service also selects pods of another workload, which would lose their clients. */
-export async function selectsOthers({ kube, group }: GroupOptions, service: Service, pods: readonly PodFact[]): Promise<boolean> {
-  const query = { labelSelector: selectorText({ matchLabels: service.spec?.selector ?? {} }) };
-  let found = false;
-  await listTrimmed<Pod>(kube, PATH.pods(group.namespace), query, (pod) => {
-    found ||= !isOfSameWorkload(pod, pods) && servesThrough(service, pod);
-    return false;
-  });
-  return found;
 }

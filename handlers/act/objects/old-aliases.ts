@@ -6,11 +6,11 @@ import { PATH } from "../../../kube/paths.ts";
 import { type EndpointSlice, keyOf, type Pod, type Service } from "../../../kube/types.ts";
 import { LABEL, MARK } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { hasEnded } from "../../../model/workloads/job-pods.ts";
 import type { Logger } from "../../../report/log.ts";
 import type { Reporter } from "../../../report/report.ts";
 import { BackgroundTask } from "../../limits/background-task.ts";
 import { aliasedService } from "../../observe/services/alias.ts";
-import { hasEnded } from "../../observe/watch/pod-fact.ts";
 
 /** The pause in a namespace after a request has failed. */
 const RETRY_MS = 10_000;

@@ -4,10 +4,10 @@
  */
 
 import { steadyNow } from "../../../model/clock.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import type { OwnedChange } from "../../decide/objects/change.ts";
 import { BackgroundTask } from "../../limits/background-task.ts";
 import type { GroupOptions } from "../../observe/source.ts";
-import { messageOf } from "../context.ts";
 import type { GroupNotifier } from "../notifier.ts";
 import { writeChange } from "./write.ts";
 

@@ -1,11 +1,12 @@
 /** Makes an existing Service the master Service of a group (docs/design/objects.md). */
 import type { Kube } from "../../../kube/client.ts";
-import { isConflict, isNotFound, KubeError, lacksRight } from "../../../kube/error.ts";
+import { isConflict, isDenied, isNotFound } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { readPart } from "../../../kube/read-part.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { GroupId, PodFact } from "../../../model/facts.ts";
-import { ANNOTATION, LABEL, MANAGED_BY, MARK } from "../../../model/names.ts";
+import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
+import { originalOf } from "../../decide/objects/service-marks.ts";
 import { askSlices } from "../../observe/services/endpoints-view.ts";
 import { awaitsConsent, lacksConsent, objection } from "../../observe/services/master-service.ts";
 import { isOwn, ownerOf } from "../../observe/services/service-fact.ts";
@@ -84,9 +85,6 @@ export async function takeOver(kube: Kube, group: GroupId, wanted: TakeOverReque
   }
 }
 
-/** Whether an admission policy refused the request. */
-export const isDenied = (error: unknown): boolean => error instanceof KubeError && error.status === 403 && !lacksRight(error);
-
 /** Returns the patch for the take-over and any reasons to refuse it; undefined if the group already has the Service. */
 function planTakeOver(service: Service, group: GroupId, wanted: TakeOverRequest) {
   const { byAnnotation, pods, selectsGroup, former, follows, podHostname } = wanted;
@@ -112,18 +110,5 @@ export function recordAnnotations(former: Service | undefined): Record<string, s
   return {
     ...(master === undefined ? {} : { [MARK.master]: master }),
     ...(history === undefined ? {} : { [MARK.history]: history }),
-  };
-}
-
-/**
- * The annotations that save the Service's selector and publishNotReadyAddresses, so that both can be restored later.
- * Empty if the Service already belonged to the group and only lost its label.
- */
-export function originalOf({ metadata, spec }: Service, { cluster }: GroupId): Record<string, string> {
-  const isManaged = metadata?.labels?.[LABEL.managedBy] === MANAGED_BY || spec?.selector?.[LABEL.cluster] === cluster;
-  if (isManaged || metadata?.annotations?.[MARK.originalSelector] !== undefined) return {};
-  return {
-    [MARK.originalSelector]: JSON.stringify(spec?.selector ?? {}),
-    ...(spec?.publishNotReadyAddresses === true ? { [MARK.originalPublish]: "true" } : {}),
   };
 }

@@ -4,7 +4,7 @@
  * and test/boot/what-changes.test.ts compares both with real servers. Pure.
  */
 
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { crowdsOutData } from "../rules/backlog.ts";
 
 /** redis-ha sets these, or they follow its annotations. The `cluster-` settings have no effect without Redis Cluster. */

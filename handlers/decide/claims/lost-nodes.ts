@@ -3,14 +3,10 @@
  * record, so that a new leader does not wait again. Pure.
  */
 
+import { DETACH_MS, ZONE_WAIT_MS } from "../../../model/timing.ts";
 import { type Attachment, byClaim } from "../../../model/volumes/pool.ts";
 import { nodeLossOf, OUT_OF_SERVICE } from "../../../model/workloads/nodes.ts";
 import { hasMaster, type PoolState } from "./state.ts";
-
-/** Kubernetes detaches a disk from a dead node this long after its pod is gone (ReconcilerMaxWaitForUnmountDuration). */
-const DETACH_MS = 360_000;
-/** How long a pod stays Pending for its zonal disk, so that an autoscaler adds a node to that zone. */
-export const ZONE_WAIT_MS = 300_000;
 
 /** By claim: the node of its pod, or the lost node to which its disk may still be attached. */
 export function attachments({ pool, poolPods, nodes, now }: PoolState): Record<string, Attachment> {

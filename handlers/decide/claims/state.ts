@@ -3,10 +3,10 @@
 import type { Pod } from "../../../kube/types.ts";
 import type { MasterRecord } from "../../../model/facts.ts";
 import { IN_SYNC_GATE, LABEL } from "../../../model/names.ts";
+import { POD_OVERDUE_MS } from "../../../model/timing.ts";
 import { awaitsGrant, claimsOf, isInline, isPlaceholder, originalOf, type Pool } from "../../../model/volumes/pool.ts";
-import { isJobPod } from "../../../model/workloads/job-pods.ts";
+import { hasEnded, isJobPod } from "../../../model/workloads/job-pods.ts";
 import { type NodeFact, type Nodes, nodeLossOf } from "../../../model/workloads/nodes.ts";
-import { hasEnded } from "../../observe/watch/pod-fact.ts";
 
 /** A pod that names a claim of the pool, and runs or may yet run. */
 export interface PoolPod {
@@ -68,9 +68,6 @@ export interface PoolState {
   readonly spreads: boolean;
 }
 
-/** A pod counts as lost this long after its grace period. */
-const OVERDUE_MS = 60_000;
-
 const ownerOf = ({ metadata }: Pod): string => metadata?.ownerReferences?.find(({ controller }) => controller)?.name ?? "";
 export const deploymentName = (pod: Pod): string => ownerOf(pod).replace(/-[^-]*$/, "");
 
@@ -86,7 +83,7 @@ export function poolPodOf(pod: Pod, original: string, member: Pod, nodes: Nodes 
     return undefined;
   const phase = (): PoolPod["phase"] => {
     if (deletionTimestamp === undefined) return awaitsGrant(pod) ? "waiting" : "granted";
-    const isOverdue = now - new Date(deletionTimestamp).getTime() > OVERDUE_MS;
+    const isOverdue = now - new Date(deletionTimestamp).getTime() > POD_OVERDUE_MS;
     return isOverdue || (nodes !== undefined && nodeLossOf(nodes.get(node ?? "")) !== undefined) ? "lost" : "ending";
   };
   const isMember = labels[LABEL.redis] === "true" && labels[LABEL.cluster] === member.metadata?.labels?.[LABEL.cluster];

@@ -8,7 +8,7 @@ import { missedAnswer } from "../../../model/members.ts";
 import { INJECTED } from "../../../model/names.ts";
 import { EXPORTER } from "../../../model/settings/exporter.ts";
 import { type Obstacle, withHelp } from "../../../model/status/causes.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import type { Context } from "../policy.ts";
 
 /** Half of the limit is left for buffers, and for the pages that a snapshot copies. */

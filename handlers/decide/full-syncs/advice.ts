@@ -3,7 +3,7 @@ import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { serverOf } from "../../../model/advice/servers.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import type { ServerMemory } from "../../../model/servers/full-syncs.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { lowestLimitOf } from "../rules/sync-tuning.ts";
 import { LEAST_STEP, largestBuffer } from "./buffers.ts";
 import { hasGaps, type Source } from "./source.ts";

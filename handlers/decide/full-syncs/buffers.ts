@@ -2,7 +2,8 @@
 
 import type { TuneCopiesAction } from "../../../model/servers/full-sync-actions.ts";
 import type { Settings, SourceHistory } from "../../../model/servers/full-syncs.ts";
-import { MIB, mebibytes } from "../../../model/status/pod-remarks.ts";
+import { mebibytes } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { COPIES } from "../../../model/timing.ts";
 import { isStockBacklog, STOCK_BACKLOG } from "../rules/backlog.ts";
 import { BACKLOG, BUFFER, beforeTuning, isTuned, lowestLimitOf, replicaLimitsOf, STOCK_BUFFER } from "../rules/sync-tuning.ts";

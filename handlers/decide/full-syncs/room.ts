@@ -1,6 +1,6 @@
 /** Says whether a server has the memory for a full sync (docs/design/copies.md). Pure. */
 import type { SourceHistory } from "../../../model/servers/full-syncs.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { COPIES } from "../../../model/timing.ts";
 import { DISKLESS } from "../rules/sync-tuning.ts";
 import { peakRate, type Source, syncBytes } from "./source.ts";

@@ -5,16 +5,12 @@ import { ANNOTATION, LABEL } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { GroupSettings } from "../../../model/settings/settings.ts";
 import { listed } from "../../../model/text/short.ts";
+import { BUDGET_STEADY_MS } from "../../../model/timing.ts";
 import type { OwnedChange, Pace } from "./change.ts";
 import type { BudgetFacts } from "./object-facts.ts";
 import { same } from "./same.ts";
 
 const PACE: Pace = { done: 2000, conflict: 2000, failed: 60_000 };
-/**
- * The debounce delay for the plans "make" and "retire" (without `atOnce`). Without this delay, a group of one pod would
- * get a budget during a rolling update, when it briefly has two pods.
- */
-const STEADY_MS = 5000;
 
 /**
  * The pods that a budget covers:
@@ -102,14 +98,14 @@ function changeOf(facts: BudgetFacts, plan: BudgetPlan, cluster: string, owner: 
   if (plan.act === "retire")
     return change(
       { ...managed?.spec, selector: undefined },
-      plan.atOnce ? 0 : STEADY_MS,
+      plan.atOnce ? 0 : BUDGET_STEADY_MS,
       `selects no pods any more: ${plan.why}`,
     );
   const { act, maxUnavailable } = plan;
   const pods = part === "redis" ? "redis pods" : "sentinels";
   return change(
     budgetSpec(facts, cluster, maxUnavailable),
-    act === "repair" ? 0 : STEADY_MS,
+    act === "repair" ? 0 : BUDGET_STEADY_MS,
     `was ${managed === undefined ? "created" : "corrected"}: of the group's ${pods} at most ${maxUnavailable} may be evicted at a time`,
   );
 }

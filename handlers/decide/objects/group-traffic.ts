@@ -11,6 +11,7 @@ import { ANNOTATION, GUARD_PORT, LABEL, networkPolicyName, SENTINEL_PORT } from 
 import { REASON } from "../../../model/reasons.ts";
 import type { GroupSettings } from "../../../model/settings/settings.ts";
 import { listed } from "../../../model/text/short.ts";
+import { CLOSE_TRAFFIC_AFTER_MS } from "../../../model/timing.ts";
 import { TUNNEL_PORTS } from "../../../model/workloads/mesh.ts";
 import type { OwnedChange } from "./change.ts";
 import { toDns } from "./dns-egress.ts";
@@ -39,9 +40,6 @@ interface Opening {
   readonly egress: readonly object[];
 }
 
-/** A plain Redis is no outsider any more when the role has moved, but its clients must still be disconnected. */
-const CLOSE_AFTER_MS = 15_000;
-
 const tcp = (...ports: number[]): object[] =>
   [...new Set(ports)].sort((a, b) => a - b).map((port) => ({ protocol: "TCP", port }));
 
@@ -63,7 +61,7 @@ export function trafficChanges(facts: TrafficFacts): OwnedChange[] | undefined {
     const whom = part === "plain" ? "the plain Redis" : "the group's pods";
     const cause = `NetworkPolicy ${listed([...new Set(causes.flat().map(({ metadata }) => metadata?.name ?? ""))])} isolates ${whom}`;
     const write = { spec, version: present?.metadata?.resourceVersion, owner };
-    const change = { kind: "NetworkPolicy", name, write, pace: PACE, steadyMs: isClosing ? CLOSE_AFTER_MS : 0 } as const;
+    const change = { kind: "NetworkPolicy", name, write, pace: PACE, steadyMs: isClosing ? CLOSE_TRAFFIC_AFTER_MS : 0 } as const;
     const reason = REASON.NetworkPolicyChanged;
     if (spec === SELECTS_NO_POD)
       return [{ ...change, done: { reason, message: `NetworkPolicy ${name} selects no pods any more` } }];

@@ -1,5 +1,5 @@
 /** The sizes of the replication backlog. Pure. */
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 
 /** The default repl-backlog-size of Redis and of Valkey. */
 export const STOCK_BACKLOG = { redis: MIB, valkey: 10 * MIB } as const;

@@ -2,7 +2,7 @@
 
 import type { RedisUp } from "../../../model/facts.ts";
 import type { Settings, Tuned, Tuning } from "../../../model/servers/full-syncs.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { STOCK_BACKLOG } from "./backlog.ts";
 
 export const BUFFER = "client-output-buffer-limit";

@@ -1,19 +1,19 @@
 /** Asks the API server whether one of the helpful moves can be made. Changes nothing. */
 import type { Kube, Query } from "../../../kube/client.ts";
 import { isThrottled, lacksRight } from "../../../kube/error.ts";
+import { requestEviction } from "../../../kube/eviction.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../kube/types.ts";
 import { thousandths } from "../../../model/settings/quantity.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { listed, short } from "../../../model/text/short.ts";
 import { isSibling, originalOf } from "../../../model/volumes/pool.ts";
 import { type NodeFact, type Nodes, nodeLossOf } from "../../../model/workloads/nodes.ts";
 import type { Move, MoveCheck } from "../../../model/workloads/survival.ts";
-import { readPool, readVolumes } from "../../act/claims/claims.ts";
-import { messageOf } from "../../act/context.ts";
-import { requestEviction } from "../../act/evict.ts";
 import { pooledClaimOf } from "../watch/pod-fact.ts";
 import { allows, matchesNode, mustSpread, pinOf, requestOf, tolerates } from "../watch/scheduling.ts";
+import { readPool, readVolumes } from "./pool.ts";
 
 /** `nodes`: how many nodes are searched for room, each with a list of its pods. */
 const MAX = { nodes: 20, page: 50, error: 400 } as const;

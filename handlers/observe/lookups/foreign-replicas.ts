@@ -5,13 +5,12 @@ import type { Pod } from "../../../kube/types.ts";
 import type { GroupFacts, ReplicaSeen } from "../../../model/facts.ts";
 import { ownAddresses, redisUp } from "../../../model/members.ts";
 import { LOOKUP_MS } from "../../../model/timing.ts";
-import { isJobPod } from "../../../model/workloads/job-pods.ts";
+import { hasEnded, isJobPod } from "../../../model/workloads/job-pods.ts";
 import { type ForeignReplica, UNREACHABLE_PORT } from "../../../model/workloads/other-controllers.ts";
 import { deploymentName } from "../../decide/claims/state.ts";
 import { BackgroundTask } from "../../limits/background-task.ts";
 import type { GroupOptions } from "../source.ts";
 import { quoted } from "../watch/kubelet-words.ts";
-import { hasEnded } from "../watch/pod-fact.ts";
 
 /** A backup with `redis-cli --rdb`, and a pod that has just been deleted, are listed as replicas for a moment. */
 const STEADY_MS = 10_000;

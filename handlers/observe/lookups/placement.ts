@@ -6,8 +6,8 @@ import type { Pod } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import { DEPLOYMENT, handlersName, OWN_LABELS } from "../../../model/names.ts";
 import { SPREAD } from "../../../model/timing.ts";
+import { hasEnded } from "../../../model/workloads/job-pods.ts";
 import type { Move, MoveCheck, OwnPods, PlacementFacts, SpreadMemory } from "../../../model/workloads/survival.ts";
-import { hasEnded } from "../watch/pod-fact.ts";
 import { checkMoves } from "./check-moves.ts";
 
 interface Options {

@@ -1,4 +1,6 @@
 /** Finds the user's Services that select a group's pods whatever their role is, and what would keep each from following the master. */
+
+import { isDenied } from "../../../kube/error.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
@@ -9,9 +11,7 @@ import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { ANNOTATION, replicasServiceName } from "../../../model/names.ts";
 import { SERVICES } from "../../../model/timing.ts";
-import { followerMarks } from "../../act/further-services.ts";
-import { selectsOthers } from "../../act/objects/existing-service.ts";
-import { isDenied, originalOf } from "../../act/objects/take-over.ts";
+import { followerMarks, originalOf } from "../../decide/objects/service-marks.ts";
 import { asksToFollow, isBeforeSwitchover, searchCauses, serversOfClients } from "../../decide/services/search.ts";
 import { SELECTS_OTHERS, wantedServices } from "../../decide/services/wanted.ts";
 import { askSlices } from "../services/endpoints-view.ts";
@@ -23,6 +23,7 @@ import {
   WITHOUT_CONSENT,
   whyUnfit,
 } from "../services/master-service.ts";
+import { selectsOthers } from "../services/other-pods.ts";
 import { isOwn } from "../services/service-fact.ts";
 import { isOfUser, MAX_USER_SERVICES, userService } from "../services/user-service.ts";
 import type { GroupOptions } from "../source.ts";

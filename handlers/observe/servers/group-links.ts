@@ -14,13 +14,14 @@ import { type AddressOwner, type AddressState, listedOwner } from "../../redis/a
 import type { TlsConnector } from "../../redis/charged-socket.ts";
 import { Link, type LinkOptions } from "../../redis/link.ts";
 import type { Credential, UserCredential } from "../../redis/redis-client.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 import { listen, type SentinelEvent } from "../../redis/sentinel-events.ts";
 import { ArchiverReader } from "./archiver-reader.ts";
 import { helloCheckOf } from "./hello-check.ts";
 import { RunTimePassword } from "./logins-run-time.ts";
 import { OutsiderLink } from "./outsider-link.ts";
 import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
-import { flatFields, redisFact } from "./replies.ts";
+import { redisFact } from "./replies.ts";
 import { SettingsReader } from "./settings-reader.ts";
 import { buffersOf, READ_BUFFERS } from "./sync-load.ts";
 import { UsersReader } from "./users-reader.ts";

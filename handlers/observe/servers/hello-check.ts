@@ -9,7 +9,7 @@ import { PLACEHOLDER } from "../../../model/names.ts";
 import { SENTINELS } from "../../../model/timing.ts";
 import { LinkError } from "../../redis/calls.ts";
 import type { Link } from "../../redis/link.ts";
-import { flatFields } from "./replies.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 
 export const HELLO_CHANNEL = "__sentinel__:hello";
 /** The name of the made-up master. It shows in the sentinel's log and events. */

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import type { PodFact } from "../../../model/facts.ts";
 import { copyOf } from "../../../model/text/short.ts";
-import { flatFields } from "./replies.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 
 /** As for the passwords of a group's Secret. */
 const MAX = { length: 1024, passwords: 16 } as const;

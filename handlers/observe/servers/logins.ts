@@ -7,8 +7,8 @@ import { short } from "../../../model/text/short.ts";
 import type { Login, ServerLogins } from "../../../model/users/passwords.ts";
 import type { Link } from "../../redis/link.ts";
 import { withParameters } from "../../redis/parameters.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 import type { GroupLinks } from "./group-links.ts";
-import { flatFields } from "./replies.ts";
 
 const HASH_LENGTH = 64;
 

@@ -2,7 +2,7 @@
 import type { Address } from "../../../model/facts.ts";
 import { sameAddress } from "../../../model/members.ts";
 import { copyOf } from "../../../model/text/short.ts";
-import { flatFields } from "./replies.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 
 /** These limits protect against a hostile sentinel. */
 const MAX = { replicas: 100, text: 200 } as const;

@@ -7,10 +7,11 @@ import { copyOf } from "../../../model/text/short.ts";
 import { beforeTuning } from "../../decide/rules/sync-tuning.ts";
 import { parseAndChargeCpu } from "../../limits/cpu-budget.ts";
 import type { Link } from "../../redis/link.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 import { isOpenToAll, unknownKinds } from "./acl-list.ts";
 import { COMMAND_COUNTS, runTimeChanges } from "./command-counts.ts";
 import { isRefusal } from "./refusal.ts";
-import { flatFields, infoFields } from "./replies.ts";
+import { infoFields } from "./replies.ts";
 import { allSettings, fitsLimits, settingsIn } from "./settings-reader.ts";
 import { readList, usersIn } from "./users-reader.ts";
 

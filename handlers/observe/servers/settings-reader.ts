@@ -7,7 +7,7 @@ import { sizeOf } from "../../../model/limits/size.ts";
 import { isShared } from "../../../model/servers/shared-settings.ts";
 import { copyOf } from "../../../model/text/short.ts";
 import { HIDDEN_SETTINGS, isSecretSetting } from "../../decide/rules/hidden-settings.ts";
-import { flatFields } from "./replies.ts";
+import { flatFields } from "../../redis/reply-fields.ts";
 
 /** The command that reads all settings. Redis 6.2 takes only one name, and hides nothing. */
 export const allSettings = (version: string): readonly string[] =>

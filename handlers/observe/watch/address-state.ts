@@ -3,8 +3,9 @@ import type { Pod } from "../../../kube/types.ts";
 import type { ObjectWatch } from "../../../kube/watch.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { ADDRESS } from "../../../model/timing.ts";
+import { hasEnded } from "../../../model/workloads/job-pods.ts";
 import type { AddressState } from "../../redis/address-owner.ts";
-import { hasEnded, hasNoSandbox } from "./pod-fact.ts";
+import { hasNoSandbox } from "./pod-fact.ts";
 
 /** Checks in the watch cache whether the given pod still has the address `ip`. */
 export function addressState(

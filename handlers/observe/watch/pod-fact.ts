@@ -18,6 +18,7 @@ import {
 import { type GroupSettings, parseSettings } from "../../../model/settings/settings.ts";
 import { claimsOf, inlineOriginal } from "../../../model/volumes/pool.ts";
 import { injectedVersionOf } from "../../../model/workloads/injected-version.ts";
+import { hasEnded } from "../../../model/workloads/job-pods.ts";
 import { POD_NAME_LABEL } from "../../../model/workloads/stateful-set.ts";
 import { workloadOfPod } from "../../../model/workloads/workload-of.ts";
 import { kubeletWords } from "./kubelet-words.ts";
@@ -162,9 +163,6 @@ function mayEndOf({ status }: Pod): Pick<PodFact, "mayEnd"> {
 /** Whether the handlers have given the pod up as lost (decide/routing/give-up.ts). */
 export const isGivenUp = ({ status }: Pod): boolean =>
   status?.conditions?.some((one) => one.type === GIVEN_UP && one.status === "True") === true;
-
-/** Whether the pod's containers have ended and will not start again. */
-export const hasEnded = ({ status }: Pod): boolean => status?.phase === "Succeeded" || status?.phase === "Failed";
 
 /**
  * Returns the container's last message if it exited with an error, otherwise "". Also returns "" after a kill by a

@@ -3,6 +3,7 @@
  * available even while that process is blocked.
  */
 import { readFileSync } from "node:fs";
+import { MIB } from "../../../model/text/amounts.ts";
 
 export interface TlsUsage {
   /** the CPU time of the main thread */
@@ -13,7 +14,6 @@ export interface TlsUsage {
   readonly isOverLimit: boolean;
 }
 
-const MIB = 1024 * 1024;
 /** The memory limit of the TLS process is clamped to this range. Pages shared with the handlers do not count. */
 const LIMIT_BYTES = { least: 48 * MIB, most: 2048 * MIB } as const;
 /** The unit of the CPU times in /proc, in ms (USER_HZ). */

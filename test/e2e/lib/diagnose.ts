@@ -1,8 +1,8 @@
 /** Collects the pods, Services, Events, logs and group states of a failed test into one text. */
 
+import { messageOf } from "../../../model/text/error.ts";
 import type { Group } from "../../../scripts/driver/group.ts";
 import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
-import { messageOf } from "../../../scripts/driver/wait.ts";
 
 const LOG_LINES = 40;
 

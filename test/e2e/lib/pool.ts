@@ -1,6 +1,6 @@
 /** A plain Deployment with one claim, for the tests of the pool. */
 import { expect } from "vitest";
-import { readPool } from "../../../handlers/act/claims/claims.ts";
+import { readPool } from "../../../handlers/observe/lookups/pool.ts";
 import { claimsOf, type Pool } from "../../../model/volumes/pool.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
 import { GROUP, Plain, STEP_MS } from "./plain.ts";

@@ -5,8 +5,9 @@
 import { PATH } from "../../../kube/paths.ts";
 import type { Lease } from "../../../kube/types.ts";
 import { LEASE } from "../../../model/names.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import { type K8s, SYSTEM } from "../../../scripts/driver/k8s.ts";
-import { messageOf, waitUntil } from "../../../scripts/driver/wait.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 import { allHandlerPods } from "./handlers.ts";
 import { type Breakpoint, type Moment, stopAt } from "./stop-at.ts";
 

@@ -2,8 +2,9 @@
 import { expect } from "vitest";
 import { PATH } from "../../../kube/paths.ts";
 import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
+import { messageOf } from "../../../model/text/error.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
-import { messageOf, waitUntil } from "../../../scripts/driver/wait.ts";
+import { waitUntil } from "../../../scripts/driver/wait.ts";
 
 /** Timeout in ms for a changed policy, webhook, binding or label to reach the API server's caches. */
 const IN_FORCE_MS = 30_000;

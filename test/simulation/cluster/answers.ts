@@ -2,7 +2,8 @@
  * Models how the boot scripts ask sentinels and servers, and how they read the answers. Names such as `best_answer` in
  * the comments are functions of docker/boot/lib.sh.
  */
-import { flatFields, infoFields } from "../../../handlers/observe/servers/replies.ts";
+import { infoFields } from "../../../handlers/observe/servers/replies.ts";
+import { flatFields } from "../../../handlers/redis/reply-fields.ts";
 import { BOOT_REPORT_PARAMETER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { SENTINELS } from "../../../model/timing.ts";

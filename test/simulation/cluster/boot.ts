@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { HELD, MAX_LAG } from "../../../handlers/decide/rules/hold.ts";
-import { flatFields } from "../../../handlers/observe/servers/replies.ts";
+import { flatFields } from "../../../handlers/redis/reply-fields.ts";
 import { PLACEHOLDER, REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { GUARD_REPORT_PARAMETER, parseGuardReport } from "../../../model/servers/guard.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";

@@ -9,7 +9,7 @@ import { serverMemory } from "../../../handlers/observe/watch/server-memory.ts";
 import type { RedisFact, RedisUp } from "../../../model/facts.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import type { CopyLoad, Settings, Tuning } from "../../../model/servers/full-syncs.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 import { render } from "../../scenarios/render.ts";
 import { START } from "../../scenarios/words.ts";

@@ -1,7 +1,8 @@
 /** Tests the conversion of Redis and Sentinel replies (RESP2) to facts. An invalid reply must cause no exception. */
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { flatFields, infoFields, redisFact, sentinelFact } from "../../../handlers/observe/servers/replies.ts";
+import { infoFields, redisFact, sentinelFact } from "../../../handlers/observe/servers/replies.ts";
+import { flatFields } from "../../../handlers/redis/reply-fields.ts";
 
 const crlf = (text: string): string => text.trim().replaceAll("\n", "\r\n");
 

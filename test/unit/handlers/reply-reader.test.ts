@@ -1,7 +1,8 @@
 /** Tests which bytes the ReplyReader accepts as replies for ioredis, and which bytes it refuses. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { InvalidReply, REPLY_LIMITS, ReplyReader } from "../../../handlers/redis/reply-reader.ts";
+import { InvalidReply } from "../../../handlers/limits/invalid-reply.ts";
+import { REPLY_LIMITS, ReplyReader } from "../../../handlers/redis/reply-reader.ts";
 
 /**
  * The replies in these bytes, as text.

@@ -12,8 +12,8 @@ import { registerGroupMetrics } from "../../../handlers/status/group-metrics.ts"
 import { groupStatus } from "../../../handlers/status/group-status.ts";
 import { groupSummary } from "../../../handlers/status/group-summary.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { MIB } from "../../../model/status/pod-remarks.ts";
 import { refusalOf } from "../../../model/status/writes.ts";
+import { MIB } from "../../../model/text/amounts.ts";
 import { ADOPTION, FULL, type Info, type Round, STOPPED, viewAfter } from "../../monitoring/views.ts";
 import { START } from "../../scenarios/words.ts";
 import { healthy } from "../cli/doctor-facts.ts";

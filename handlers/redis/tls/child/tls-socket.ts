@@ -2,6 +2,7 @@
 import { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { HandshakeCheck } from "../../../../certs/checks/handshake-check.ts";
+import { messageOf } from "../../../../model/text/error.ts";
 import { connectCharged, KEEP_ALIVE_MS, type Peer, type Receiver } from "../../charged-socket.ts";
 
 /**
@@ -33,7 +34,7 @@ export function connectChargedTls(peer: Peer, tls: ConnectionOptions, receive: R
     try {
       check.receive(bytes, toOpenSsl);
     } catch (error) {
-      refuse(error instanceof Error ? error.message : String(error));
+      refuse(messageOf(error));
     }
     return waitMs;
   });
