@@ -8,8 +8,8 @@ export const COPIES: readonly string[] = [
   "manifests/chart/values.yaml",
   "manifests/overlays/default/kustomization.yaml",
   "docs/gitops.md",
-  "docs/images.md",
-].map((file) => join(import.meta.dirname, "../..", file));
+  "docs/install.md",
+].map((file) => join(import.meta.dirname, "..", file));
 
 const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[a-z]+\.?\d*)?`;
 const OWN_VERSION = new RegExp(

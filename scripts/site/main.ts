@@ -8,7 +8,6 @@ import { run, runAttached } from "../cluster/process.ts";
 import { step } from "../cluster/progress.ts";
 import { writeAnnotationRows } from "./annotation-rows.ts";
 import { CONTENTS, sidebarOf, sitePage, sitePath } from "./pages.ts";
-import { writePolicyTables } from "./policy-tables.ts";
 import { writeReference } from "./reference.ts";
 
 const SITE = join(ROOT, "docs/site");
@@ -20,7 +19,6 @@ interface Flags {
   readonly base: string;
   readonly sources?: string;
   readonly serve?: boolean;
-  readonly policies?: boolean;
   readonly reference?: boolean;
 }
 
@@ -67,15 +65,12 @@ await new Command("npm run docs --")
   .option("--base <path>", "the path of the site on its server", (path) => join("/", path, "/"), "/")
   .option("--sources <url>", "where links to source files lead, for example https://git.example.org/redis-ha/blob/main")
   .option("--serve", "serve the site afterwards")
-  .option("--policies", "build no site, and only write the tables of policies in docs/reference/policies.md")
   .option("--reference", "build no site, and only write docs/reference and the table of annotations")
   .action(async (flags: Flags) => {
-    if (flags.policies) writePolicyTables();
     if (flags.reference) {
       writeReference();
       writeAnnotationRows();
-    }
-    if (!flags.policies && !flags.reference) await build(flags);
+    } else await build(flags);
   })
   .parseAsync()
   .catch((error: unknown) => {

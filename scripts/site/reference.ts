@@ -22,16 +22,30 @@ const prose = (text: string): string => text.replaceAll(/\s+/g, " ").replaceAll(
 const page = (title: string, ...blocks: string[]): string =>
   `${[`# ${title}`, "<!-- Made by `npm run docs -- --reference`. -->", ...blocks].join("\n\n")}\n`;
 
+/** A flag of this many commands is listed once, and not under each of them. */
+const SHARED_BY = 3;
+const hasRow = (rows: readonly string[][], row: string[]): boolean => rows.some((one) => one.join() === row.join());
+
 function commands(): string {
   const program = createProgram(userCommands());
   const help = program.createHelp();
   const rowOf = (option: Option): string[] => [code(option.flags), prose(help.optionDescription(option))];
   const shared = globalOptions().map(rowOf);
+  const visible = help.visibleCommands(program).filter((one) => program.commands.includes(one));
+  const flagsOf = (command: Command): string[][] =>
+    command.options
+      .filter(({ hidden }) => !hidden)
+      .map(rowOf)
+      .filter((row) => !hasRow(shared, row));
+  const usersOf = (row: string[]): string[] => visible.filter((one) => hasRow(flagsOf(one), row)).map((one) => one.name());
+  const repeated = visible
+    .flatMap(flagsOf)
+    .filter((row, at, all) => usersOf(row).length >= SHARED_BY && !hasRow(all.slice(0, at), row));
   const section = (command: Command): string[] => {
     const rows = [
       ...help.visibleArguments(command).map((one) => [code(one.name()), prose(help.argumentDescription(one))]),
-      ...command.options.filter(({ hidden }) => !hidden).map(rowOf),
-    ].filter((row) => !shared.some((one) => one.join() === row.join()));
+      ...flagsOf(command).filter((row) => !hasRow(repeated, row)),
+    ];
     const usage = `${code(help.commandUsage(command))}: ${prose(command.description())}`;
     const examples = ["```sh", ...exampleLines(command.name()), "```"].join("\n");
     return [`## ${command.name()}`, usage, ...(rows.length > 0 ? [table(["argument or flag", "meaning"], rows)] : []), examples];
@@ -44,12 +58,14 @@ function commands(): string {
       Object.values(EXIT).map((exit) => [String(exit), EXIT_MEANING[exit]]),
     ),
     "## Global flags",
-    "They may stand before or after a command that uses them. [The command line](../command-line.md) explains logins and proxies.",
+    "They may stand before or after a command that uses them. [The command line](../command-line.md) explains logins and proxies. `redis-ha COMMAND --help` lists all flags of a command.",
     table(["flag", "meaning"], shared),
-    ...help
-      .visibleCommands(program)
-      .filter((one) => program.commands.includes(one))
-      .flatMap(section),
+    "## Flags of several commands",
+    ...[...Map.groupBy(repeated, (row) => usersOf(row).map(code).join(", "))].flatMap(([names, rows]) => [
+      `For ${names}:`,
+      table(["flag", "meaning"], rows),
+    ]),
+    ...visible.flatMap(section),
   );
 }
 

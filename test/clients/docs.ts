@@ -1,4 +1,4 @@
-/** Writes the recommended settings into docs/clients/README.md, and the results into docs/measurements.md. */
+/** Writes the recommended settings into docs/clients.md, and the results into docs/measurements.md. */
 import { extname, join } from "node:path";
 import { circumstances, replaceBetween, table } from "../../scripts/site/markdown.ts";
 import { CONFIGS, type Config, PROGRAMS, programOf, settingsOf, versionOf } from "./programs.ts";
@@ -33,7 +33,7 @@ export const WITH_SETTINGS = Object.entries(PROGRAMS).filter(([, { kind }]) => k
 
 /** Fills the marked parts of both pages. Throws if a marker is missing. */
 export function writeDocs(results: Results): void {
-  for (const [name] of WITH_SETTINGS) fill("clients/README.md", name, settingsBlock(name));
+  for (const [name] of WITH_SETTINGS) fill("clients.md", name, settingsBlock(name));
   fill("measurements.md", "measured", measuredBlock(results));
 }
 
@@ -61,7 +61,7 @@ function indexTable(results: Results): string {
   const measured = new Set(results.trials.flatMap(({ samples }) => samples.map(({ client }) => client)));
   const programs = Object.entries(PROGRAMS).filter(([name]) => measured.has(name));
   const rows = programs.map(([name, { title }]) => [
-    `[${title}](clients/README.md#${name}) ${versionOf(name)}`,
+    `[${title}](clients.md#${name}) ${versionOf(name)}`,
     ...faults.map(([fault]) => CONFIGS.map((config) => cell(results, name, config, fault)).join(" → ")),
   ]);
   return table(["client", ...faults.map(([, title]) => title)], rows);

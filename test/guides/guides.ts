@@ -4,10 +4,10 @@
 export const GUIDES = [
   "README.md",
   "docs/quickstart.md",
-  "docs/three-deployments.md",
+  "docs/scaling.md",
   "docs/adoption.md",
   "docs/from-sentinel.md",
-  "docs/page.md",
+  "docs/monitoring.md",
   "docs/production.md",
   "docs/command-line.md",
   "docs/tls.md",
@@ -16,9 +16,9 @@ export const GUIDES = [
   "docs/backup.md",
   "docs/archive.md",
   "docs/gitops.md",
-  "docs/images.md",
+  "docs/install.md",
+  "docs/troubleshooting.md",
   "docs/runbooks.md",
-  "docs/webhook.md",
   "docs/tenants.md",
   // Must be last, because it removes redis-ha and installs it again.
   "docs/upgrade.md",
@@ -29,6 +29,3 @@ export const IN_FULL_RUN = ["docs/quickstart.md", "docs/backup.md", "docs/archiv
 
 /** The guides that need the S3 store of scripts/driver/store.ts. */
 export const WITH_STORE: readonly string[] = ["docs/archive.md"];
-
-/** Pages for developers that are not run as guides. Their commands take hours, or other tests already run them. */
-export const NOT_GUIDES = ["docs/release.md"] as const;

@@ -6,11 +6,11 @@ import { versionOf } from "../../clients/programs.ts";
 const read = (page: string): string => readFileSync(new URL(`../../../docs/${page}`, import.meta.url), "utf8");
 
 test.each(WITH_SETTINGS)("docs/clients shows the settings of the program %s", (name) => {
-  expect(read("clients/README.md")).toContain(settingsBlock(name));
+  expect(read("clients.md")).toContain(settingsBlock(name));
 });
 
 const IN_TABLE = WITH_SETTINGS.filter(([, { kind }]) => kind !== "framework");
 
 test.each(IN_TABLE)("the measurements name %s with its pinned version", (name, { title }) => {
-  expect(read("measurements.md")).toContain(`[${title}](clients/README.md#${name}) ${versionOf(name)}`);
+  expect(read("measurements.md")).toContain(`[${title}](clients.md#${name}) ${versionOf(name)}`);
 });

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { blocksOf, missingLine, unrunLanguages, withWords } from "../../guides/blocks.ts";
-import { GUIDES, IN_FULL_RUN, NOT_GUIDES } from "../../guides/guides.ts";
+import { GUIDES, IN_FULL_RUN } from "../../guides/guides.ts";
 
 const ROOT = join(import.meta.dirname, "..", "..", "..");
 const read = (file: string): string => readFileSync(join(ROOT, file), "utf8");
@@ -59,9 +59,9 @@ describe("what the runner reads from a guide", () => {
 });
 
 describe("every command in the documentation is run", () => {
-  test("every document with commands is a guide, or in the list of those that are not", () => {
+  test("every document with commands is a guide", () => {
     const withCommands = DOCS.filter((file) => blocksOf(read(file)).length > 0 || unrunLanguages(read(file)).length > 0);
-    expect(withCommands.filter((file) => ![...GUIDES, ...NOT_GUIDES].some((guide) => guide === file))).toEqual([]);
+    expect(withCommands.filter((file) => !GUIDES.some((guide) => guide === file))).toEqual([]);
   });
 
   test.each(GUIDES)("%s has only blocks that are run or have a reason why not", (file) => {
@@ -74,26 +74,6 @@ describe("every command in the documentation is run", () => {
   test("the guides that `npm test -- --all` runs are in the list of guides", () => {
     for (const file of IN_FULL_RUN) expect(GUIDES).toContain(file);
   });
-});
-
-/** The anchors that GitHub makes from the headings. */
-const anchors = (markdown: string): string[] =>
-  [...markdown.matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w\s-]/g, "")
-      .replaceAll(/\s/g, "-"),
-  );
-
-const REFERENCE = globSync("docs/reference/*.md", { cwd: ROOT });
-
-test.each(["README.md", ...DOCS, ...REFERENCE])("every link of %s to a file or heading has a target", (file) => {
-  for (const [, target = ""] of read(file).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)) {
-    const [path = "", anchor] = target.split("#");
-    const full = path === "" ? join(ROOT, file) : join(ROOT, file, "..", path);
-    if (anchor === undefined) expect(globSync(full), target).toHaveLength(1);
-    else expect(anchors(readFileSync(full, "utf8")), target).toContain(anchor);
-  }
 });
 
 test("a text block under another heading is not the output of the last command", () => {

@@ -9,7 +9,7 @@ const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 const files: Files = { onSite: new Set(["README.md"]), exists: (path) => path === "cli/main.ts" };
 
 test("the page about charts links to each file of values", () => {
-  const linked = [...read("docs/charts/README.md").matchAll(/\]\(([\w-]+\.yaml)\)/g)].map(([, file]) => file);
+  const linked = [...read("docs/gitops.md").matchAll(/\]\(charts\/([\w-]+\.yaml)\)/g)].map(([, file]) => file);
   expect(linked.toSorted()).toEqual(globSync("*.yaml", { cwd: join(ROOT, "docs/charts") }).toSorted());
 });
 
@@ -35,6 +35,6 @@ test("the sidebar begins with the quickstart, and has every page of the contents
 });
 
 test("the contents have every page of the manual", () => {
-  const pages = globSync(["docs/*.md", "docs/reference/*.md", "docs/*/README.md"], { cwd: ROOT });
+  const pages = globSync(["docs/*.md", "docs/{reference,design}/*.md"], { cwd: ROOT });
   expect(pages.filter((page) => !pagesOfContents.includes(page))).toEqual([CONTENTS]);
 });

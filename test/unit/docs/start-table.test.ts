@@ -6,8 +6,8 @@ import { START_TABLE } from "../../../handlers/decide/archive/start-table.ts";
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const NAMES: readonly string[] = START_TABLE.map(({ name }) => name);
 
-test("docs/reference/recovery-rules.md shows the rows of the start table in their order", () => {
-  const firstCells = [...read("docs/reference/recovery-rules.md").matchAll(/^\| (.+?) +\|/gm)].map(([, cell]) => cell);
+test("docs/recovery.md shows the rows of the start table in their order", () => {
+  const firstCells = [...read("docs/recovery.md").matchAll(/^\| (.+?) +\|/gm)].map(([, cell]) => cell);
   expect(firstCells.slice(2, 2 + NAMES.length)).toEqual(NAMES);
 });
 

@@ -7,7 +7,6 @@ import { disownOverridden } from "../../../webhook/field-managers.ts";
 import { asObject, at, type JsonObject, named, stringMap } from "../../../webhook/json.ts";
 import { type InjectResult, injectPod } from "../../../webhook/pod/pod.ts";
 import { ADOPTIONS } from "../../../webhook/workload/adoption-table.ts";
-import { REPLICA_ROWS, STRATEGY_ROWS } from "../../../webhook/workload/roll-out-table.ts";
 import { endsAllPods } from "../../../webhook/workload/strategies.ts";
 import { injectWorkload } from "../../../webhook/workload/workload.ts";
 import { readWorkload } from "../../../webhook/workload/workload-reader.ts";
@@ -199,23 +198,13 @@ test("only a client-side kubectl loses the fields that the webhook overrides", (
   ]);
 });
 
-const RULES_PAGE = new URL("../../../docs/reference/adoption-rules.md", import.meta.url);
+const RULES_PAGE = new URL("../../../docs/adoption.md", import.meta.url);
 
-test("docs/reference/adoption-rules.md has the rows of the table", () => {
+test("docs/adoption.md has the rows of the table", () => {
   const page = readFileSync(RULES_PAGE, "utf8").replaceAll(/ +/g, " ");
   const rows = ADOPTIONS.map(({ name, way, addsPod, refuses = {} }) => {
     const outcome = Object.values(refuses).flat().includes(way) ? "refused" : `\`${way}\``;
     return `| ${name} | ${outcome}${addsPod ? ", with one more pod" : ""} |`;
   });
   expect(page).toContain(rows.join("\n"));
-});
-
-test("docs/reference/adoption-rules.md has the rows for replicas and strategy", () => {
-  const page = readFileSync(RULES_PAGE, "utf8").replaceAll(/ +/g, " ");
-  expect(page).toContain(REPLICA_ROWS.map(({ name, result, reason }) => `| ${name} | ${result} | ${reason} |`).join("\n"));
-  const strategies = STRATEGY_ROWS.map(({ name, requires, refusal, reason }) => {
-    const result = refusal === undefined ? (requires?.name ?? "as written") : "refused";
-    return `| ${name} | ${result} | ${reason} |`;
-  });
-  expect(page).toContain(strategies.join("\n"));
 });
