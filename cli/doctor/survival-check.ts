@@ -3,9 +3,10 @@ import type { Risk } from "../../model/workloads/survival.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { type Check, finding } from "./findings.ts";
 
-/** Other checks report archives, refused writes and small groups, with more detail. */
+/** Other checks report archives, refused writes, guards and small groups, with more detail. */
 const isReported = ({ kind }: Risk, { replicas, sentinels }: PrintedGroup): boolean =>
-  kind === "archive" || kind === "route" || (kind === "size" && (replicas.all === 0 || [1, 2].includes(sentinels?.known ?? 0)));
+  ["archive", "route", "guard"].includes(kind) ||
+  (kind === "size" && (replicas.all === 0 || [1, 2].includes(sentinels?.known ?? 0)));
 
 const OF_ALL_GROUPS: ReadonlySet<Risk["kind"]> = new Set(["cluster", "handlers", "webhook"]);
 

@@ -181,7 +181,7 @@ interface GroupFlag {
 const FLAGS: readonly GroupFlag[] = [
   {
     name: "redis_ha_group_risk",
-    help: "1 for each kind of risk that the group has (node, zone, size, cluster, handlers, webhook, route, control-plane, files, archive). Absent during a rollout.",
+    help: "1 for each kind of risk that the group has (node, zone, size, cluster, handlers, webhook, route, control-plane, files, archive, guard). Absent during a rollout.",
     labelNames: ["kind", "level"],
     series: ({ survival }) => (survival?.settled === true ? survival.risks.map(({ kind, level }) => ({ kind, level })) : []),
   },

@@ -13,8 +13,20 @@ export interface Risk {
    * - "control-plane": the master is on the node in `name`, which runs the only control plane.
    * - "files": the master in `name` has no complete append-only file yet.
    * - "archive": new writes are not archived.
+   * - "guard": the group has more pods than a guard can watch.
    */
-  readonly kind: "node" | "zone" | "size" | "cluster" | "handlers" | "webhook" | "route" | "control-plane" | "files" | "archive";
+  readonly kind:
+    | "node"
+    | "zone"
+    | "size"
+    | "cluster"
+    | "handlers"
+    | "webhook"
+    | "route"
+    | "control-plane"
+    | "files"
+    | "archive"
+    | "guard";
   readonly name?: string;
   /** "info": it follows from the chosen size of group or cluster, or it is about to end */
   readonly level: "info" | "warning";

@@ -4,6 +4,7 @@ import { readOnce } from "../../../model/derived.ts";
 import type { GroupFacts, MemberFact, PodFact } from "../../../model/facts.ts";
 import { addressOf, majority, ownRedis, redisMembers, sentinelMembers } from "../../../model/members.ts";
 import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
+import type { GuardReport } from "../../../model/servers/guard.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
 import { type NodeFact, type Nodes, SERVER_TAINTS } from "../../../model/workloads/nodes.ts";
 import type { Move } from "../../../model/workloads/survival.ts";
@@ -20,6 +21,7 @@ export interface Placed {
   /** it has the data in memory, but no append-only file yet */
   readonly lacksFile: boolean;
   readonly mayBeMaster: boolean;
+  readonly guard: GuardReport | undefined;
 }
 
 export interface Layout {
@@ -77,6 +79,7 @@ export function layoutOf(facts: GroupFacts, master: MemberFact): Layout {
       hasData: isMaster || isLinked,
       lacksFile: redis !== undefined && dataState(redis) === "in-memory",
       mayBeMaster: isMaster || (isLinked && priorityOf(member) !== 0),
+      guard: redis?.guard,
     };
   });
   const servers = pods.filter(({ pod, hasData }) => hasData || (pod.hasRedis && pod.started && !pod.terminating));

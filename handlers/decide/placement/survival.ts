@@ -5,6 +5,7 @@ import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, PodFact } from "../../../model/facts.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
+import type { GuardReport } from "../../../model/servers/guard.ts";
 import { failingRoute } from "../../../model/status/failed-writes.ts";
 import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
 import type { Risk, Survival, Unrest } from "../../../model/workloads/survival.ts";
@@ -51,6 +52,7 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
       ...route,
       ...[...ofPods, ...own, ...controlPlane].map(forNow),
       ...(master?.lacksFile === true ? [fileRisk(master.pod)] : []),
+      ...guardRisks(master?.guard),
       ...archiveRisks(notices),
     ],
   };
@@ -151,6 +153,13 @@ const fileRisk = ({ name }: PodFact): Risk => ({
   message: `the master ${name} has no complete append-only file yet: if all pods crash now, the newest writes can be lost`,
   help: ADVICE.waitForFile().text,
 });
+
+/** Any other cause of an unarmed guard passes, or has a repair that `doctor` names. This one lasts, and the user has chosen it. */
+function guardRisks(guard: GuardReport | undefined): Risk[] {
+  if (guard?.state !== "many-peers") return [];
+  const message = `the guards cannot arm in a group of more than ${guard.peers + 1} pods: a master that is cut off takes writes for seconds, which are then lost, and it is replaced only after down-after`;
+  return [{ kind: "guard", level: "info", message, help: ADVICE.runFewerPods().text }];
+}
 
 const archiveRisks = (notices: readonly Notice[]): Risk[] =>
   notices

@@ -11,6 +11,7 @@ import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { parseGuardReport } from "../../../model/servers/guard.ts";
 import { SPREAD, STATUS } from "../../../model/timing.ts";
 import { CONTROL_PLANE, type NodeFact } from "../../../model/workloads/nodes.ts";
 import {
@@ -36,10 +37,12 @@ interface Given {
   readonly leading?: boolean;
   /** the last pod belongs to a StatefulSet, and is written off */
   readonly hasLost?: boolean;
+  /** what the guard of each server reports */
+  readonly guard?: string;
   readonly singlePodDeployments?: GroupFacts["singlePodDeployments"];
 }
 
-function factsOf({ on, zones = "---", lastNode, situation, settings, hasLost, leading = true }: Given): GroupFacts {
+function factsOf({ on, zones = "---", lastNode, situation, settings, hasLost, guard, leading = true }: Given): GroupFacts {
   const names = [..."abcdef"].slice(0, on.length);
   const facts = expand({
     redis: Object.fromEntries(names.map((name) => [name, name === "a" ? "master 1000" : "replica a 1000"])),
@@ -58,6 +61,7 @@ function factsOf({ on, zones = "---", lastNode, situation, settings, hasLost, le
   });
   const members = facts.members.map(({ pod, ...rest }) => ({
     ...rest,
+    ...(guard !== undefined && rest.redis?.state === "up" && { redis: { ...rest.redis, guard: parseGuardReport(guard) } }),
     pod: { ...pod, node: `n${on[names.indexOf(pod.name)]}`, settings: { ...pod.settings, ...settings } },
   }));
   const all = new Map(nodes.map((node) => [node.name, node]));
@@ -138,6 +142,13 @@ describe("what a group survives", () => {
       /^$/,
     ],
     [{ on: "123", notices: [{ reason: REASON.ArchiveFailing, message: "" }] }, /archive does not record$/, /^$/],
+    [{ on: "123", guard: " guard=armed peers=16/16 pauses=0" }, /any one node$/, /^$/],
+    [{ on: "123", guard: " guard=unconnected peers=15/16 pauses=0" }, /any one node$/, /^$/],
+    [
+      { on: "123", guard: " guard=many-peers peers=16/16 pauses=0" },
+      /any one node$/,
+      /^ProtectionLimited: the guards cannot arm in a group of more than 17 pods.*run fewer pods$/,
+    ],
   ])("%j", (given, answer, event) => {
     const { memory, events } = new Rounds().run({ ...given, placement: { ...given.placement, rebalance: false } });
     expect(memory.survival && survivalText(memory.survival)).toMatch(answer);
