@@ -8,7 +8,7 @@ const ROOT = join(import.meta.dirname, "..", "..", "..");
 const read = (file: string): string => readFileSync(join(ROOT, file), "utf8");
 
 /** These tests make up pages. */
-const MADE_UP = [":!test/unit/docs/links.test.ts", ":!test/unit/docs/site.test.ts", ":!test/unit/resume"];
+const MADE_UP = [":!test/unit/docs/links.test.ts", ":!test/unit/docs/site.test.ts", ":!test/unit/resume", ":!test/unit/release"];
 const filesWith = (text: string, ...paths: string[]): string[] =>
   execFileSync("git", ["grep", "-IlF", text, "--", ...paths], { cwd: ROOT, encoding: "utf8" })
     .trim()
