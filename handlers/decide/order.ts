@@ -1,7 +1,4 @@
-/**
- * Lists all policies. The order matters in MASTER_POLICIES. After you change this file, run
- * `npm run docs -- --policies` to update the tables in docs/reference/policies.md.
- */
+/** Lists all policies, each with what it does. The order matters in MASTER_POLICIES. */
 
 import { adopt, release } from "./adoption/adopt.ts";
 import { lastPod } from "./adoption/last-pod.ts";
