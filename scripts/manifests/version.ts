@@ -9,7 +9,7 @@ export const COPIES: readonly string[] = [
   "manifests/overlays/default/kustomization.yaml",
   "docs/gitops.md",
   "docs/install.md",
-].map((file) => join(import.meta.dirname, "..", file));
+].map((file) => join(import.meta.dirname, "../..", file));
 
 const NUMBER = String.raw`\d+\.\d+\.\d+(?:-[a-z]+\.?\d*)?`;
 const OWN_VERSION = new RegExp(
