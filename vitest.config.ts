@@ -48,7 +48,7 @@ const NEED_LINUX = [
   "release/pins",
 ].map((name) => `test/unit/${name}.test.ts`);
 
-/** How many clusters run the cluster tests side by side (docs/design/build.md). */
+/** How many clusters run the cluster tests side by side (docs/design/kubernetes.md). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
 /**
@@ -167,7 +167,7 @@ export default defineConfig({
           include: ["test/e2e/**/*.test.ts"],
           globalSetup: ["test/e2e/lib/setup.ts"],
           setupFiles: ["test/e2e/lib/file-lock.ts"],
-          // Each worker has its own cluster, because tests stop nodes and the handlers (docs/design/build.md).
+          // Each worker has its own cluster, because tests stop nodes and the handlers (docs/design/kubernetes.md).
           maxWorkers: CLUSTERS,
           // Load the modules once for each worker. Loading them for each file would cost a second each time.
           isolate: false,

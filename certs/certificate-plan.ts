@@ -11,7 +11,7 @@ export interface CertConfig {
   leafLifeMs: number;
   /** How long it can take until all API servers trust a new CA. */
   propagationMs: number;
-  /** Whether to renew the CA before it expires. False if a user maintains the caBundle by hand (docs/design/admission.md). */
+  /** Whether to renew the CA before it expires. False if a user maintains the caBundle by hand (docs/design/kubernetes.md). */
   renewsCa: boolean;
 }
 

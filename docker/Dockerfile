@@ -1,5 +1,5 @@
 # Builds two images after `npm run release`: the targets redis-ha (the program) and redis-ha-boot (the init container).
-# docs/images.md explains how to build and verify the images, and how to update the pinned versions.
+# docs/install.md explains how to build and verify the images, and how to update the pinned versions.
 # scripts/release/images.ts builds them without a container engine. `npm run suite -- release` compares the two builds.
 
 FROM docker.io/library/node:24.21.0-bookworm-slim@sha256:0e0ff40c39bc087845bfb27465a0df4ea419520094bc35842ff83dd8cbe6f9b6 AS base

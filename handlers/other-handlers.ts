@@ -1,5 +1,5 @@
 /**
- * Keeps the shared handlers and the separate handlers of a namespace from leading at the same time (docs/design/isolation.md). They
+ * Keeps the shared handlers and the separate handlers of a namespace from leading at the same time (docs/design/security.md). They
  * hold different Leases, so the Leases alone do not prevent that.
  */
 import { setTimeout as sleep } from "node:timers/promises";

@@ -160,7 +160,7 @@ function showsSentinelRan({ started, slot, obstacle, hasRedis }: PodFact): boole
 
 /**
  * The pods that have a vote. As in Sentinel itself, a sentinel gets it by running once, and keeps it while it is down or
- * cut off (docs/design/voters.md). One witness is enough: its own answer, a peer, or the kubelet.
+ * cut off (docs/design/failover.md). One witness is enough: its own answer, a peer, or the kubelet.
  */
 export const sentinelsThatRan = readLast((facts: GroupFacts): readonly MemberFact[] => {
   const peers = new Set<string | undefined>(monitoring(facts).flatMap(({ master }) => master.sentinels.map(({ ip }) => ip)));
@@ -233,7 +233,7 @@ export function sentinelLeadsFailover(facts: GroupFacts): boolean {
 
 /**
  * Whether the sentinels may be replacing the master, or may have replaced it unnoticed. Writes to this master may then
- * be lost (docs/design/partitions.md). Always false in a group without sentinels.
+ * be lost (docs/design/failover.md). Always false in a group without sentinels.
  */
 export function masterMayBeChanging(facts: GroupFacts): boolean {
   if (sentinelMembers(facts).length === 0) return false;

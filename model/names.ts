@@ -90,7 +90,7 @@ export const MARK = {
   timelines: `${PREFIX}timelines`,
   /**
    * The handlers keep the group's encrypted passwords on the master Service. The encryption key is in the Secret that
-   * `passwordKeyName` names (docs/design/passwords.md).
+   * `passwordKeyName` names (docs/design/security.md).
    */
   passwords: `${PREFIX}passwords`,
   /** On the master Service: the record of the group's ACL users (model/users/user-record.ts), encrypted like the passwords. */
@@ -203,7 +203,7 @@ export const NODE_AGENT = {
 } as const;
 /** The Lease of the handlers: only its holder changes Redis and Sentinel. */
 export const LEASE = "redis-ha-handlers";
-/** The label of a handlers Deployment that manages only one namespace. The value is that namespace (docs/design/isolation.md). */
+/** The label of a handlers Deployment that manages only one namespace. The value is that namespace (docs/design/security.md). */
 export const HANDLERS_FOR = `${PREFIX}handlers-for`;
 /** The name of the handlers' Deployment and Lease. Pass a namespace for handlers that manage only that namespace. */
 export const handlersName = (namespace: string | undefined): string =>
@@ -395,7 +395,7 @@ export const masterName = (namespace: string, cluster: string): string => `${nam
 
 /**
  * The address of a dummy master, which a Redis follows while it has no real master. A process keeps the port open,
- * because Redis would log three lines a second about a closed port (docs/design/recovery.md). That process is stopped with SIGSTOP, so
+ * because Redis would log three lines a second about a closed port (docs/design/data.md). That process is stopped with SIGSTOP, so
  * it never answers.
  */
 export const PLACEHOLDER = { host: "127.0.0.1", port: 6378 } as const;

@@ -1,5 +1,5 @@
 /**
- * Exports the time limits on which decisions depend, all in ms (docs/design/handlers.md). test/unit/model/timing.test.ts checks them
+ * Exports the time limits on which decisions depend, all in ms (docs/design/kubernetes.md). test/unit/model/timing.test.ts checks them
  * against each other and against the boot scripts. The defaults of the annotations are in annotation-table.ts.
  */
 

@@ -1,5 +1,5 @@
 /**
- * When a server steps down and returns (docs/design/elections.md). The guard with its script, and the simulator's model of
+ * When a server steps down and returns (docs/design/failover.md). The guard with its script, and the simulator's model of
  * both, pass the same cases (boot/contract.test.ts). The server is that of pod a.
  */
 import type { Situation } from "./boot/contract/stand-in-group.ts";

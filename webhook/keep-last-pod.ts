@@ -1,6 +1,6 @@
 /**
  * Keeps a controller from deleting a master while no pod that stays has the data, because a copy can take longer than any
- * grace period (docs/design/admission.md). The controller tries again by itself. Pure.
+ * grace period (docs/design/kubernetes.md). The controller tries again by itself. Pure.
  */
 
 import { ADVICE } from "../model/advice/catalogue.ts";

@@ -1,5 +1,5 @@
 /**
- * Stops an UPDATE from breaking the selector of a group's master Service (docs/design/objects.md). For example, `helm upgrade` adds
+ * Stops an UPDATE from breaking the selector of a group's master Service (docs/design/kubernetes.md). For example, `helm upgrade` adds
  * the chart's selector keys to those of redis-ha, and the Service would then select no pod.
  */
 import { LABEL, MARK, MAX_ORIGINAL_LABELS, PREFIX } from "../model/names.ts";

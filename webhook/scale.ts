@@ -87,7 +87,7 @@ function podsForCopy({ kind, template, isRollingOut, record, replicas }: Workloa
 
 /**
  * Keeps kubectl and the handlers from managing `spec.replicas`, which would fail each later server-side apply of
- * the manifest (docs/design/objects.md). An autoscaler stays the manager, so that no manifest overrides it unnoticed.
+ * the manifest (docs/design/kubernetes.md). An autoscaler stays the manager, so that no manifest overrides it unnoticed.
  */
 function disownReplicas(scale: unknown): Operation[] {
   const managers = objects(at(scale, "metadata", "managedFields")).map(({ object }) => object);

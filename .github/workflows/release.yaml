@@ -1,4 +1,4 @@
-# Publishes a release for each tag vVERSION (docs/release.md). This workflow has not run on GitHub yet.
+# Publishes a release for each tag vVERSION (docs/install.md#build-a-release). This workflow has not run on GitHub yet.
 name: release
 
 on:

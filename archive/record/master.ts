@@ -1,5 +1,5 @@
 /**
- * The rules for a link to a master (docs/design/archive.md). A master counts every link for min-replicas-to-write, so
+ * The rules for a link to a master (docs/design/data.md). A master counts every link for min-replicas-to-write, so
  * a link may exist only while that is 0, or while writes are paused.
  */
 import { Connection, type Endpoint, LinkError } from "../stream/connection.ts";

@@ -178,7 +178,7 @@ export class Store {
     }
     return (
       `the bucket of ${this.name} is versioned, so it keeps every merged piece and grows until listing fails. ` +
-      "Add a lifecycle rule for noncurrent versions and expired delete markers, and allow s3:GetLifecycleConfiguration (docs/stores.md)"
+      "Add a lifecycle rule for noncurrent versions and expired delete markers, and allow s3:GetLifecycleConfiguration (docs/archive.md#stores)"
     );
   }
 

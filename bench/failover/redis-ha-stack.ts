@@ -31,7 +31,7 @@ interface Manifest {
 export interface Variant {
   /** the data directory is an in-memory volume of 48 MiB */
   readonly smallDisk?: boolean;
-  /** the group has the annotation `durability: replicated` (docs/durability.md) */
+  /** the group has the annotation `durability: replicated` (docs/promise.md) */
   readonly durable?: boolean;
   /** the servers accept DEBUG; needs Redis 7 or newer */
   readonly debug?: boolean;

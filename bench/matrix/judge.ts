@@ -41,8 +41,8 @@ const DEMOTED_MS = 700;
 /** How long a master still accepts writes while its packets to the replicas are dropped, in ms. */
 export const MUTE_MS = DOWN_AFTER_DEFAULT_MS + DEMOTED_MS;
 /**
- * Replaces FENCE_MS for a group with `durability: replicated`. docs/durability.md promises this value, which was
- * measured (docs/design/partitions.md) and not computed from the timers.
+ * Replaces FENCE_MS for a group with `durability: replicated`. docs/promise.md promises this value, which was
+ * measured (docs/design/failover.md) and not computed from the timers.
  */
 export const FENCE_REPLICATED_MS = 2500;
 /**

@@ -82,7 +82,7 @@ export class HandlersProcess {
     return Number(new RegExp(`^${field}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
   }
 
-  /** The list of groups that the dashboard (docs/page.md) sends to a browser that has just connected. */
+  /** The list of groups that the dashboard (docs/monitoring.md) sends to a browser that has just connected. */
   async overview(): Promise<Overview> {
     const [program = "", ...args] = this.#readPage;
     const reader = spawn(program, args, { stdio: ["ignore", "pipe", "ignore"] });

@@ -1,6 +1,6 @@
 /**
  * Checks the bytes of certificates before OpenSSL reads them. A crafted certificate can keep OpenSSL busy for minutes,
- * and a call of OpenSSL cannot be interrupted. docs/design/tls.md describes the attack behind each limit. Pure.
+ * and a call of OpenSSL cannot be interrupted. docs/design/security.md describes the attack behind each limit. Pure.
  */
 import { countValues, type Value, valuesOf } from "./der.ts";
 import { ALLOWED_KEYS, hasExplicitCurve } from "./keys.ts";

@@ -1,7 +1,7 @@
 /**
- * Checks a server's TLS handshake, above all its certificates, before OpenSSL reads it (docs/design/tls.md). OpenSSL cannot be
+ * Checks a server's TLS handshake, above all its certificates, before OpenSSL reads it (docs/design/security.md). OpenSSL cannot be
  * interrupted, and a hostile chain would block the process for minutes. Section numbers refer to RFC 8446.
- * The webhook checks the handshake of a client in the same way (docs/design/limits.md).
+ * The webhook checks the handshake of a client in the same way (docs/design/security.md).
  */
 import type { X509Certificate } from "node:crypto";
 import { isSignedBy, MAX_CERTIFICATES, parseCertificate } from "../inspect.ts";

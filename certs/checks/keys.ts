@@ -30,7 +30,7 @@ const FIELD_TYPE = Buffer.from("2a8648ce3d01", "hex");
 
 /**
  * Whether this DER has the parameters of an elliptic curve instead of its name. An attacker can choose parameters with
- * which OpenSSL takes 0.4 s to parse a single key (docs/design/tls.md).
+ * which OpenSSL takes 0.4 s to parse a single key (docs/design/security.md).
  */
 export const hasExplicitCurve = (der: Buffer): boolean => der.includes(FIELD_TYPE);
 

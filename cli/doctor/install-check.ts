@@ -57,7 +57,7 @@ function checkPartInstalled({ deployments, system }: Facts, part: keyof typeof D
   return [broken(`there is no Deployment ${name} in namespace ${system}`, mend)];
 }
 
-/** The findings for an installation in which each namespace has its own handlers (docs/design/isolation.md). */
+/** The findings for an installation in which each namespace has its own handlers (docs/design/security.md). */
 function checkSeparateHandlers(facts: Facts): Finding[] {
   const { system, separateHandlers: all, deployments } = facts;
   const shared = deployments.handlers === MISSING ? 0 : (deployments.handlers?.spec?.replicas ?? 0);

@@ -1,6 +1,6 @@
 /**
- * Doctor's checks of namespaces with groups. Each should enforce a Pod Security standard (docs/design/isolation.md). On a shared
- * cluster, each should also be "dedicated": a label makes an admission policy restrict its pods (docs/design/isolation.md).
+ * Doctor's checks of namespaces with groups. Each should enforce a Pod Security standard (docs/design/security.md). On a shared
+ * cluster, each should also be "dedicated": a label makes an admission policy restrict its pods (docs/design/security.md).
  */
 import type { Kube } from "../../kube/client.ts";
 import type { Labels } from "../../kube/selector.ts";

@@ -113,7 +113,7 @@ export function platformOf(nodes: readonly Node[]): string {
   const [only] = found;
   if (only !== undefined && found.length === 1) return only;
   throw new Problem(
-    `the cluster has nodes of ${only === undefined ? "none" : "both"} of ${PLATFORMS.join(" and ")}: choose one with --platform, or push a release, which has both (docs/release.md)`,
+    `the cluster has nodes of ${only === undefined ? "none" : "both"} of ${PLATFORMS.join(" and ")}: choose one with --platform, or push a release, which has both (docs/install.md#build-a-release)`,
   );
 }
 
@@ -123,5 +123,5 @@ export const unfitNodeNotes = (nodes: readonly Node[], platform: string): string
     .filter((other) => other !== platform)
     .map(
       (other) =>
-        `the images are for ${platform}, so no group and no node agent can run on the nodes of ${other} (docs/release.md has both)`,
+        `the images are for ${platform}, so no group and no node agent can run on the nodes of ${other} (docs/install.md has both)`,
     );

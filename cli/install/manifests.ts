@@ -56,7 +56,7 @@ const IN_EACH_NAMESPACE = new Map([
 
 /**
  * The role that lets the handlers read Secrets. The handlers bind it to their own ServiceAccount.
- * `--only-named-secrets` leaves the role without rules, so even existing bindings grant nothing (docs/design/isolation.md).
+ * `--only-named-secrets` leaves the role without rules, so even existing bindings grant nothing (docs/design/security.md).
  */
 export const SECRETS_ROLE = {
   apiVersion: "rbac.authorization.k8s.io/v1",

@@ -1,4 +1,4 @@
-/** Finds out whether an installation is limited to named Secrets (docs/design/isolation.md). */
+/** Finds out whether an installation is limited to named Secrets (docs/design/security.md). */
 import type { Kube } from "../../kube/client.ts";
 import { isNotFound } from "../../kube/error.ts";
 import { pathOf, SECRETS_ROLE } from "./manifests.ts";

@@ -1,5 +1,5 @@
 /**
- * Rules that limit the namespaces in which the API server calls the webhook (docs/design/isolation.md). For each rule, a
+ * Rules that limit the namespaces in which the API server calls the webhook (docs/design/security.md). For each rule, a
  * ValidatingAdmissionPolicy refuses groups in the other namespaces. `npm run manifests` makes the kustomize components
  * and the chart from this file.
  */

@@ -1,4 +1,4 @@
-/** The ServiceAccount of a namespace's separate handlers, and its rights (docs/design/isolation.md). Pure. */
+/** The ServiceAccount of a namespace's separate handlers, and its rights (docs/design/security.md). Pure. */
 import type { KubeObject } from "../../kube/types.ts";
 import { GROUPS_ROLE, handlersAccount, handlersName, OWN_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
 

@@ -1,4 +1,4 @@
-/** Gives each chosen namespace its own Deployment of the handlers (docs/design/isolation.md). */
+/** Gives each chosen namespace its own Deployment of the handlers (docs/design/security.md). */
 import type { Kube } from "../../kube/client.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";

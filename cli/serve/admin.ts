@@ -93,7 +93,7 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
 const PRIVATE_HOST = /^([^.]*|[\d.]+|\[.*\]|.*\.(localhost|svc|cluster\.local|(?!xn--)\w+-[\w-]+)\.?)$/i;
 
 /**
- * Whether the request may be a DNS rebinding attack, because its host name could be public (docs/design/webhook-limits.md).
+ * Whether the request may be a DNS rebinding attack, because its host name could be public (docs/design/security.md).
  * Requests through the API server's proxy are exempt: they have X-Forwarded-Uri and no `Connection: keep-alive`.
  * A browser script cannot fake a proxied request, because it cannot remove the Connection header.
  */

@@ -11,7 +11,7 @@ import type { ServeFlags } from "./serve-flags.ts";
 const STOP_MS = 20_000;
 
 /**
- * Saves 14 MiB at no measurable cost (docs/design/webhook-limits.md). By default, V8's Maglev compiler frees memory on a
+ * Saves 14 MiB at no measurable cost (docs/design/security.md). By default, V8's Maglev compiler frees memory on a
  * background thread, and malloc never returns that memory to the system. This flag moves the work to the main thread.
  * A V8 version without this flag only prints an error.
  */

@@ -18,7 +18,7 @@ choose_master() {
     start_line="starting as a waiting replica: the sentinels name $1:$2 as the master of $HA_NAME, but it does not report the role master, or is a plain Redis"
   elif ! printf '%s\n' "$answers" | is_reached "$1" "$2"; then
     # Do not attach to a master that may be cut off. A new replica could satisfy its min-replicas-to-write, so the master
-    # would accept writes again. A failover would then discard those writes (docs/design/partitions.md).
+    # would accept writes again. A failover would then discard those writes (docs/design/failover.md).
     start_line="starting as a waiting replica: too few sentinels confirm that they reach $1:$2, the master of $HA_NAME"
   else
     master_ip=$1 master_port=$2

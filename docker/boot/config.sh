@@ -268,7 +268,7 @@ our_lines() {
   # By default a master waits 5 s for more replicas before a full sync. After a failover all replicas reconnect at the
   # same time, so 1 s is enough.
   setting repl-diskless-sync-delay
-  # If an annotation demands copies, the handlers must see a copy before its transfer ends (docs/design/data-state.md).
+  # If an annotation demands copies, the handlers must see a copy before its transfer ends (docs/design/data.md).
   case ${REDIS_HA_MIN_REPLICAS_TO_WRITE:-0} in 0) sync_delay=1 ;; *) sync_delay=4 ;; esac
   [ -n "$value" ] || echo "repl-diskless-sync-delay $sync_delay"
   # Otherwise a replica answers nothing, not even a probe, while it frees its old data for a full copy.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # set by data.sh and server.sh
-# Skips the load of data that a full copy would replace (docs/design/recovery.md, "A deferred load"). The server starts
+# Skips the load of data that a full copy would replace (docs/design/data.md, "A deferred load"). The server starts
 # empty, and its files stay. If the group loses its master before the copy is complete, the server ends, and the next
 # start loads them. The handlers choose no master until then (handlers/decide/rules/deferred-load.ts).
 

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Decides when an ending master must stop waiting for a successor, so that its final save fits into the grace period, and
-# when a replica needs no final save (docs/design/hand-over.md, "The final save"). The preStop hook uses these functions after
+# when a replica needs no final save (docs/design/switchover.md, "The final save"). The preStop hook uses these functions after
 # lib.sh and hold.sh.
 
 # A pod may not ask the API server which pods end, so each hook says it in a setting of its server. This setting has no

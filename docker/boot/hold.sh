@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Holds the writes of this pod's server, and ends the hold (docs/design/hand-over.md). The preStop hook and the watcher
+# Holds the writes of this pod's server, and ends the hold (docs/design/switchover.md). The preStop hook and the watcher
 # use these functions after lib.sh.
 
 # A year: TRANSFER.holdMs in model/timing/transfer.ts.

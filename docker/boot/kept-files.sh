@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154 # set by data.sh and server.sh
 # Keeps the data files of a master that was replaced without a switchover, because a full sync would destroy the only copy of
-# its last writes (docs/design/recovery.md, "Kept files"). Use after data.sh, hold.sh and final-save.sh.
+# its last writes (docs/design/data.md, "Kept files"). Use after data.sh, hold.sh and final-save.sh.
 #
 # A demoted master can have its full sync within a second. So each master keeps hard links to its present files in one folder,
 # and that folder is renamed if the server turns out to have been replaced.

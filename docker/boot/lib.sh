@@ -318,7 +318,7 @@ this_server_is_named() { [ "$named" = "$HA_POD_IP $HA_PORT" ]; }
 another_server_is_named() { [ -n "$named" ] && ! this_server_is_named; }
 majority() { [ $((agreeing * 2)) -gt "$voters" ]; }
 
-# A sentinel counts as cut off from the master if its PING has had no answer for this many ms (docs/design/partitions.md).
+# A sentinel counts as cut off from the master if its PING has had no answer for this many ms (docs/design/failover.md).
 HA_UNANSWERED_MS=1000
 
 # is_reached IP PORT: reads the lines of ask_sentinel. True if at least half of the other pods' sentinels name this

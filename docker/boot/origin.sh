@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154,SC2034 # shared with data.sh and server.sh
 # Finds out whether a server has saved the data files in this place, or somebody has copied them here. A backup can have the
 # same content as the files of a replica that was behind. But a server creates a file just before it writes the time into
-# the header, and no tool can set the time of a file's creation (docs/design/recovery.md, "Data that was put back").
+# the header, and no tool can set the time of a file's creation (docs/design/data.md, "Data that was put back").
 
 # The time in a header is rounded down to a second, and that of a full sync is from the master's clock.
 SAME_MOMENT_MS=2000

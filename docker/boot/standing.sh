@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Decides whether this pod's server may take part in elections (docs/design/elections.md). The guard asks these
+# Decides whether this pod's server may take part in elections (docs/design/failover.md). The guard asks these
 # questions through the task `standing`, and carries out the answers (docker/guard/standing.c). Use after lib.sh.
 
 # has_caught_up HOST PORT: true if this server has reached `target_offset`. If that variable is empty, it is first set

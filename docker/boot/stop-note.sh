@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154,SC2034 # set by data.sh, and read by origin.sh and server.sh
-# The preStop hook leaves a note on the volume, which tells the next start two things (docs/design/recovery.md, "The note of a
+# The preStop hook leaves a note on the volume, which tells the next start two things (docs/design/data.md, "The note of a
 # stop"): whether an older file was put in the place of a data file meanwhile, and whether the files have the master's last write.
 # The note is one line: `STOPPED_AT RDB_TIME AOF_TIME REPLID:OFFSET`. The times are in seconds, and the last word may be `-`.
 

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# The Redis users of a group with the annotation `redis-ha.io/users: separate` (docs/design/passwords.md). The names and rules mirror
+# The Redis users of a group with the annotation `redis-ha.io/users: separate` (docs/design/security.md). The names and rules mirror
 # model/users/separate-users.ts; test/boot/names.test.ts compares them.
 
 HA_REPLICA_USER=redis-ha-replica

@@ -147,7 +147,7 @@ time_observation() {
   observed_s=$(($(now) - observation_since))
 }
 
-# Makes this server a replica of the master that a majority of the sentinels names and reaches (docs/design/partitions.md). The sentinels
+# Makes this server a replica of the master that a majority of the sentinels names and reaches (docs/design/failover.md). The sentinels
 # must have named that master for 3 s, and it must report the role master. This is a fallback: the handlers or Sentinel
 # nearly always attach the server sooner.
 attach() {

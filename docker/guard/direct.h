@@ -1,7 +1,7 @@
 /*
  * The guard's own connection to the Redis of this pod, if that has no TLS. redis-cli (client.h) sends a command only when
  * the one before it is answered. Here a whole request waits in the socket of a stopped server, which reads it before
- * the sentinels' new connections. So that server has stepped down before it answers them (docs/design/elections.md).
+ * the sentinels' new connections. So that server has stepped down before it answers them (docs/design/failover.md).
  */
 #pragma once
 

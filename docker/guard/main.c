@@ -1,5 +1,5 @@
 /*
- * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, docs/design/guard.md).
+ * The guard runs beside each Redis server, and tells a lost server from a busy server (docs/guard.md, docs/design/failover.md).
  * Usage: guard SERVER_PID POD_IP PORT SCRIPT. SCRIPT is boot/guard-task. Its subcommands are called tasks. The guard
  * sends all commands to Redis and Sentinel through these tasks. The program also has tools for the boot scripts:
  * the usage below lists them, and their headers describe them.

@@ -1,5 +1,5 @@
 /*
- * Ends the fork of a full sync just before the kernel would kill the container (docs/design/copies.md). Redis reports what
+ * Ends the fork of a full sync just before the kernel would kill the container (docs/design/data.md). Redis reports what
  * its fork has duplicated only every few seconds, and a full cache can use up its room in a fraction of one.
  */
 #pragma once

@@ -1,6 +1,6 @@
 /*
  * Keeps this pod's server out of elections while it may lack the history of the last master that took writes
- * (docs/design/elections.md). Sentinel compares offsets and never histories, so the server must step down by itself.
+ * (docs/design/failover.md). Sentinel compares offsets and never histories, so the server must step down by itself.
  */
 #pragma once
 

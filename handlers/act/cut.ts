@@ -1,6 +1,6 @@
 /**
  * Disconnects clients from a server that is no longer master. This happens only after the master Service routes new
- * connections to the new master (law 4 in docs/principles.md).
+ * connections to the new master (law 4 in docs/architecture.md).
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";

@@ -1,4 +1,4 @@
-/** Makes a master a replica, and confirms that with ROLE (docs/design/hand-over.md). Used by hand-over, adoption, release and fence. */
+/** Makes a master a replica, and confirms that with ROLE (docs/design/switchover.md). Used by hand-over, adoption, release and fence. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../model/facts.ts";
 import { messageOf } from "../../model/text/error.ts";

@@ -16,7 +16,7 @@ import { retireLeft } from "./retire.ts";
 
 /**
  * Pauses writes on the server, demotes it, and only then lifts the pause. If the demotion fails, the pause expires, and
- * the next round tries again (docs/design/hand-over.md). The old master of an interrupted planned change gets its remaining steps.
+ * the next round tries again (docs/design/switchover.md). The old master of an interrupted planned change gets its remaining steps.
  */
 export async function fence(context: ActContext, action: FenceAction): Promise<ActResult> {
   const link = redisLink(context, action.member);

@@ -61,7 +61,7 @@ export class Stopwatch {
 const TRIES = 4;
 
 /**
- * Adds a timeline to those on the Service (docs/design/status.md). Does nothing if the Service has no master record, because
+ * Adds a timeline to those on the Service (docs/design/kubernetes.md). Does nothing if the Service has no master record, because
  * redis-ha then no longer manages the Service. Rejects if the Service cannot be read or written.
  */
 export async function keepTimeline(kube: Kube, group: GroupId, service: string, timeline: Timeline): Promise<void> {

@@ -57,7 +57,7 @@ export const refusedSecret = (error: unknown): string | undefined =>
 
 /**
  * Returns the notice about a Secret that redis-ha may not read. The suggested command grants access to all Secrets of
- * the group (docs/design/isolation.md). The Role's name includes the Secret's name, to avoid a clash with an existing Role.
+ * the group (docs/design/security.md). The Role's name includes the Secret's name, to avoid a clash with an existing Role.
  */
 function missingSecretRight(refused: string, { group, source, handlersNamespace, handlersFor }: GroupOptions): Notice {
   const { namespace, cluster } = group;

@@ -46,7 +46,7 @@ export async function release(context: ActContext, { member, outsider }: Release
   const end = await transfer(context, {
     old: { ...old, link: oldLink },
     stopwatch,
-    // The sentinels need no update: the group's last pod is leaving (docs/design/admission.md), and its sentinel ends with it.
+    // The sentinels need no update: the group's last pod is leaving (docs/design/kubernetes.md), and its sentinel ends with it.
     sentinels: [],
     majority: 1,
     promote,

@@ -40,7 +40,7 @@ export async function retire(context: ActContext, plan: Retirement): Promise<Ret
   const resumePings = stopPings(old.link);
   const moved = await within(plan.moved, plan.withinMs);
   const count = moved ? await drain(context, plan, deadline) : 0;
-  // Never disconnect before the Service has moved (law 4 in docs/principles.md).
+  // Never disconnect before the Service has moved (law 4 in docs/architecture.md).
   const demotion: Demotion = context.leading()
     ? await demote(context, old.link, master.address, TRANSFER.demoteMs, moved ? "disconnect" : "keep clients")
     : { end: "master", why: NOT_LEADING };

@@ -1,6 +1,6 @@
 /**
  * Moves the role of master to another server without a lost write or an error reply. A hand-over, an adoption and a
- * release all take these steps. They differ in how they promote the new master (docs/design/hand-over.md).
+ * release all take these steps. They differ in how they promote the new master (docs/design/switchover.md).
  */
 import type { MemberFact } from "../../model/facts.ts";
 import type { RouteAction } from "../../model/plan.ts";

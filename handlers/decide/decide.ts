@@ -1,4 +1,4 @@
-/** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/principles.md). */
+/** Runs the policies in order and returns the plan. No I/O, no clock, no randomness (law 3 in docs/architecture.md). */
 
 import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { majorityAnswers, redisUp, sameAddress } from "../../model/members.ts";
@@ -52,7 +52,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
 }
 
 /**
- * Choosing a master needs answers from a majority of the sentinels and from one Redis (docs/design/recovery.md). This function tracks
+ * Choosing a master needs answers from a majority of the sentinels and from one Redis (docs/design/data.md). This function tracks
  * when these answers began. A short gap does not reset that time, because a server may just be slow.
  */
 function ableToChooseNow(facts: GroupFacts, { ableToChoose }: Memory): Memory["ableToChoose"] {

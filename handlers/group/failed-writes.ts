@@ -1,6 +1,6 @@
 /**
  * Sees each write of a group to the API server, and remembers those that go on failing. So no action and no owned object needs
- * a report of its own (docs/design/refused-writes.md).
+ * a report of its own (docs/design/switchover.md).
  */
 import type { Kube, KubeRequest } from "../../kube/client.ts";
 import { isConflict, isNotFound, isThrottled, KubeError } from "../../kube/error.ts";

@@ -1,6 +1,6 @@
 /**
  * The loop of one group: observe, decide, act. One round runs at a time: after each event, and also on a timer (law 2
- * in docs/principles.md). All I/O of the group starts here. The decisions are in policies/.
+ * in docs/architecture.md). All I/O of the group starts here. The decisions are in policies/.
  */
 
 import { steadyNow } from "../../model/clock.ts";

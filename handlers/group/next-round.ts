@@ -10,7 +10,7 @@ const PROMOTION_POLL_MS = 20;
 const PROXY_WAIT_ROUND_MS = { least: 50, most: 200 } as const;
 /**
  * The retry delay for a round that was skipped because the TLS process was unavailable. That separate process holds the
- * TLS connections (docs/design/tls.md). The delay is short, because the skipped round may have left an event unhandled.
+ * TLS connections (docs/design/security.md). The delay is short, because the skipped round may have left an event unhandled.
  */
 const TLS_WAIT_ROUND_MS = 200;
 /** The pause between the steps that let the sentinels log in to a restarted server. A recovery waits for these steps. */

@@ -29,7 +29,7 @@ import { UserKeeper } from "./user-keeper.ts";
 /**
  * Why a round has no facts.
  * - "unmanaged": redis-ha cannot manage the group, for example without its password.
- * - "tls": the TLS process is late or is being replaced, so healthy servers would appear to be down (docs/design/tls.md).
+ * - "tls": the TLS process is late or is being replaced, so healthy servers would appear to be down (docs/design/security.md).
  * - "plain-pods": they could not be listed, and one of them may have the data.
  * - "stopped": the group was stopped during the round.
  */
@@ -242,7 +242,7 @@ export class Observer {
     return { ...withLookups, userRecord: this.#userKeeper.of(withLookups) };
   }
 
-  /** Lets old versions of the Kubernetes objects be garbage-collected while no new facts come (docs/design/limits.md). */
+  /** Lets old versions of the Kubernetes objects be garbage-collected while no new facts come (docs/design/security.md). */
   #refreshOldFacts(): void {
     const { source } = this.#parts.options;
     this.facts &&= {
@@ -264,7 +264,7 @@ type AwaitedFacts = Pick<GroupFacts, "settings" | "masterService"> & PasswordFac
 
 /**
  * Returns the facts with the current `pods`. Drops the cached replies of pods and plain pods to which redis-ha has no
- * link any more, because the namespace's memory budget no longer counts them (docs/design/limits.md).
+ * link any more, because the namespace's memory budget no longer counts them (docs/design/security.md).
  */
 function withCurrentPodsAndLinks(facts: GroupFacts, pods: readonly PodFact[], links: GroupLinks): GroupFacts {
   const linked = facts.members.filter(({ pod }) => (links.redisLink(pod.uid) ?? links.sentinelLink(pod.uid)) !== undefined);

@@ -1,6 +1,6 @@
 /**
  * Schedules the rounds of one group, and runs only one round at a time. An event starts a round at once. Periodic
- * rounds usually wait in a queue that all groups share (docs/design/handlers.md).
+ * rounds usually wait in a queue that all groups share (docs/design/kubernetes.md).
  * A group is "calm" if it is healthy and has had no event or action for `ROUTINE.calmAfterMs`.
  */
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,6 +1,6 @@
 /**
  * Lets only a few rounds start in each iteration of the event loop. Otherwise hundreds of groups would query their
- * servers at once. The process would read the answers too late, and each timeout would start another round (docs/design/handlers.md).
+ * servers at once. The process would read the answers too late, and each timeout would start another round (docs/design/kubernetes.md).
  */
 import { FairQueue } from "../../model/limits/fair-queue.ts";
 
@@ -11,7 +11,7 @@ import { FairQueue } from "../../model/limits/fair-queue.ts";
 const BATCH = 4;
 /**
  * The process is overloaded if an iteration of the event loop takes longer than this. The next batch then has at most
- * one round that is not urgent (docs/design/handlers.md).
+ * one round that is not urgent (docs/design/kubernetes.md).
  */
 const BEHIND_MS = 50;
 

@@ -1,6 +1,6 @@
 /**
  * Limits the memory that OpenSSL uses for the certificates and TLS connections of one group. Otherwise a tenant's large
- * certificates could exhaust the memory of the handlers' container (docs/design/limits.md, docs/design/tls.md).
+ * certificates could exhaust the memory of the handlers' container (docs/design/security.md).
  */
 import { memoryOfPem } from "../../certs/checks/costs.ts";
 import type { Holding, MemoryRoom } from "../../model/limits/memory-room.ts";

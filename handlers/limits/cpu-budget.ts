@@ -1,4 +1,4 @@
-/** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (docs/design/limits.md). */
+/** Limits the CPU time that the servers and certificates of one namespace cost redis-ha (docs/design/security.md). */
 import { steadyNow } from "../../model/clock.ts";
 import { TokenBucket } from "../../model/limits/token-bucket.ts";
 
@@ -16,7 +16,7 @@ export const ATTEMPTS = { atOnce: 1000, everyMs: 4 } as const;
  */
 export type LinkKind = "lost" | "down" | "new";
 
-/** Rate-limits the reconnects of one namespace (docs/design/limits.md). Each refused attempt costs about 0.25 ms of CPU time. */
+/** Rate-limits the reconnects of one namespace (docs/design/security.md). Each refused attempt costs about 0.25 ms of CPU time. */
 export class ConnectPace {
   readonly #buckets = { lost: new TokenBucket(ATTEMPTS), down: new TokenBucket(ATTEMPTS), new: new TokenBucket(ATTEMPTS) };
 

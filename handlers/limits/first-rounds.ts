@@ -1,6 +1,6 @@
 /**
  * Limits how many groups start at once, because a group's first round reads Secrets and opens connections. The
- * namespaces take turns, so a tenant with thousands of groups does not delay the others (docs/design/handlers.md).
+ * namespaces take turns, so a tenant with thousands of groups does not delay the others (docs/design/kubernetes.md).
  */
 
 import { FairQueue } from "../../model/limits/fair-queue.ts";

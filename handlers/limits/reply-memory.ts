@@ -1,5 +1,5 @@
 /**
- * Counts one server's replies against the memory that the handlers allow for the server's namespace (docs/design/limits.md). Parts
+ * Counts one server's replies against the memory that the handlers allow for the server's namespace (docs/design/security.md). Parts
  * of a reply stay in memory, because the facts refer to them.
  */
 import type { Holding, MemoryRoom } from "../../model/limits/memory-room.ts";

@@ -1,5 +1,5 @@
 /**
- * Rate-limits the periodic rounds of all groups, so that more groups do not cause more load (docs/design/handlers.md). The first round
+ * Rate-limits the periodic rounds of all groups, so that more groups do not cause more load (docs/design/kubernetes.md). The first round
  * of each group is queued too. Later rounds skip the queues if an event of the group triggers them.
  */
 import { steadyNow } from "../../model/clock.ts";

@@ -1,6 +1,6 @@
 /**
  * Kubernetes can reuse a pod's IP address for a pod of another tenant. These checks keep passwords and write commands
- * from reaching that new pod (docs/design/limits.md). They apply per connection, because an open connection stays with its pod.
+ * from reaching that new pod (docs/design/security.md). They apply per connection, because an open connection stays with its pod.
  */
 import type { Redis } from "ioredis";
 import { steadyNow } from "../../model/clock.ts";

@@ -11,7 +11,7 @@ import { InvalidReply } from "../limits/invalid-reply.ts";
 export type ConnectionFault = "refused" | "timeout" | "denied" | "invalid";
 
 /**
- * The error codes that redis-ha defines for TLS connections (docs/design/tls.md).
+ * The error codes that redis-ha defines for TLS connections (docs/design/security.md).
  * - `process`: the child process that opens the TLS connections is not available.
  * - `memory`: the namespace has no memory left for another TLS connection.
  */

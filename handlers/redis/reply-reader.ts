@@ -1,6 +1,6 @@
 /**
  * Splits the bytes from a server into complete RESP2 replies and refuses invalid ones. The server may be any tenant's
- * pod, and some replies make the decoder of ioredis throw an error that no caller can catch (docs/design/limits.md).
+ * pod, and some replies make the decoder of ioredis throw an error that no caller can catch (docs/design/security.md).
  * Format: https://redis.io/docs/latest/develop/reference/protocol-spec/
  */
 import { InvalidReply } from "../limits/invalid-reply.ts";

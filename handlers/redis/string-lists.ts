@@ -1,6 +1,6 @@
 /**
  * Decodes the usual replies of Sentinel and of CONFIG GET faster than ioredis. Such a reply has hundreds of strings,
- * and ioredis creates a Buffer for each string. That took a fifth of the CPU time of a round (docs/design/handlers.md). Pure.
+ * and ioredis creates a Buffer for each string. That took a fifth of the CPU time of a round (docs/design/kubernetes.md). Pure.
  */
 import { isAscii } from "node:buffer";
 

@@ -1,6 +1,6 @@
 /**
  * Stores a group's passwords encrypted in an annotation of the master Service, so that they survive a restart of
- * redis-ha. The key is in a Secret that is written once, so redis-ha needs no right to change Secrets (docs/design/passwords.md).
+ * redis-ha. The key is in a Secret that is written once, so redis-ha needs no right to change Secrets (docs/design/security.md).
  */
 
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";

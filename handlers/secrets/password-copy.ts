@@ -1,6 +1,6 @@
 /**
  * With `auth: container`, keeps a Secret equal to the password of the newest pod's container. Sentinels, hooks and the
- * archiver read it there, as in any other group (docs/design/passwords.md).
+ * archiver read it there, as in any other group (docs/design/security.md).
  */
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";

@@ -1,6 +1,6 @@
 /**
  * A manifest can be read in several ways: a variable may look like the password while a configuration file sets another
- * one, or none. This file lists the readings, and chooses the one that the running server accepts (docs/design/passwords.md).
+ * one, or none. This file lists the readings, and chooses the one that the running server accepts (docs/design/security.md).
  */
 import {
   configFileOf,

@@ -1,7 +1,7 @@
 /**
  * Tracks the password in a group's Secret, and old passwords that servers may still accept or use. When the Secret
  * changes, this code first stores all passwords on the master Service. Only then the policy `passwordChange` gets the facts
- * with which it changes the servers (docs/design/passwords.md).
+ * with which it changes the servers (docs/design/security.md).
  */
 
 import { workloadNamed } from "../../model/advice/kubectl.ts";
@@ -203,7 +203,7 @@ function unusable(value: string, options: Options): string | undefined {
   );
 }
 
-/** A change begins only after the former password is stored (docs/design/passwords.md). */
+/** A change begins only after the former password is stored (docs/design/security.md). */
 const notKept = (why: string, options: Options): string =>
   `Secret ${placeOf(options).name} has a new password, but redis-ha could not store the former password. The former password stays in use, and redis-ha tries again every few seconds: ${why}`;
 

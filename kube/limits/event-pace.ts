@@ -1,5 +1,5 @@
 /**
- * Throttles watch events with a CPU time budget for each namespace (docs/design/limits.md). While a namespace is over its budget,
+ * Throttles watch events with a CPU time budget for each namespace (docs/design/security.md). While a namespace is over its budget,
  * its events wait unparsed in a queue. The stream itself cannot pause, because all namespaces share it.
  */
 import { copyOf } from "../../model/text/short.ts";

@@ -1,4 +1,4 @@
-/** Counts the objects of several watches against one memory limit, by group (docs/design/limits.md). */
+/** Counts the objects of several watches against one memory limit, by group (docs/design/security.md). */
 
 import { type Holding, MemoryRoom } from "../../model/limits/memory-room.ts";
 import { BYTES, sizeOf } from "../../model/limits/size.ts";

@@ -1,5 +1,5 @@
 # Refuses a change that takes a workload with several Redis pods out of its group: each pod would become a separate
-# master (docs/design/admission.md). The API server evaluates the policy itself, so it also works while redis-ha is down.
+# master (docs/design/kubernetes.md). The API server evaluates the policy itself, so it also works while redis-ha is down.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Limits a compromised webhook in namespaces with the label redis-ha.io/dedicated=true (docs/design/isolation.md). The webhook can
+# Limits a compromised webhook in namespaces with the label redis-ha.io/dedicated=true (docs/design/security.md). The webhook can
 # forge the labels and the owner of a pod, so the policy checks every new pod of such a namespace.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

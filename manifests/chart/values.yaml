@@ -1,7 +1,7 @@
 # The number of pods in each Deployment (webhook and handlers). With two, one can be replaced while the other works.
 replicas: 2
 
-# The image of redis-ha. registry.invalid is a placeholder: replace it with your registry (docs/images.md). An empty tag
+# The image of redis-ha. registry.invalid is a placeholder: replace it with your registry (docs/install.md). An empty tag
 # means the version of the chart. To pin a digest, write the tag as "0.7.0@sha256:…".
 image:
   repository: registry.invalid/redis-ha
@@ -66,7 +66,7 @@ affinity: {}
 podLabels: {}
 podAnnotations: {}
 
-# Lets clients without timeouts leave a dead node (docs/node-agent.md).
+# Lets clients without timeouts leave a dead node (docs/install.md#the-node-agent).
 nodeAgent:
   # Recommended. The namespace must allow the Pod Security level privileged.
   enabled: false
@@ -88,7 +88,7 @@ nodeAgent:
     limits:
       memory: 256Mi
 
-# For control planes that cannot reach the webhook otherwise (docs/production.md#managed-clusters).
+# For control planes that cannot reach the webhook otherwise (docs/install.md#managed-clusters).
 webhook:
   # The port of the webhook's pods. Private GKE clusters allow 10250.
   port: 8443

@@ -50,7 +50,7 @@ export const ON_DATA = {
   useVolumesUnlessCache: change(() => `unless it is a cache, ${TO_VOLUMES}`),
   readAboutClosingService: look(
     () =>
-      `give the Service the type ClusterIP in your manifest, and remove ${ANNOTATION.expose} if it is set. If clients outside need it, add a password or a firewall (docs/expose.md)`,
+      `give the Service the type ClusterIP in your manifest, and remove ${ANNOTATION.expose} if it is set. If clients outside need it, add a password or a firewall (docs/clients.md#clients-outside-the-cluster)`,
   ),
   readAboutPasswordChange: look(() => "see docs/password.md for the next step"),
 };

@@ -38,7 +38,7 @@ export const ON_INSTALLATION = {
   ),
   openAdminPort: change(
     () =>
-      "let the control plane reach that port, so that doctor can ask why a pod is not ready (docs/production.md#managed-clusters)",
+      "let the control plane reach that port, so that doctor can ask why a pod is not ready (docs/install.md#managed-clusters)",
   ),
   checkInNamespace: look(
     () => "run redis-ha doctor -n NAMESPACE for a namespace that may have groups, with the right to create Deployments there",
@@ -60,24 +60,24 @@ export const ON_INSTALLATION = {
   setPriorityClass: change(() => "set priorityClassName: redis-ha in their pod templates"),
   pinOwnImages: change(
     () =>
-      say`${command("redis-ha install --image=IMAGE:TAG@sha256:DIGEST --boot-image=IMAGE:TAG@sha256:DIGEST")}   (with Helm: image.tag and bootImage.tag; see docs/images.md)`,
+      say`${command("redis-ha install --image=IMAGE:TAG@sha256:DIGEST --boot-image=IMAGE:TAG@sha256:DIGEST")}   (with Helm: image.tag and bootImage.tag; see docs/install.md)`,
   ),
   installAlerts: change(
     () =>
       say`${command("kubectl apply -k manifests/overlays/monitoring")}   (with Helm: --set monitoring.enabled=true; both need the Prometheus Operator)`,
   ),
   installNodeAgent: change(() => say`${command("redis-ha install --node-agent")}   (with Helm: --set nodeAgent.enabled=true)`),
-  setClientTimeouts: change(() => "give the clients of any other connection a timeout (docs/clients/README.md)"),
+  setClientTimeouts: change(() => "give the clients of any other connection a timeout (docs/clients.md)"),
   allowNodeAgent: change((system: string) =>
     command(shell`kubectl label --overwrite namespace ${system} ${POD_SECURITY.label}=privileged`),
   ),
   readAgentLogs: look(
     (system: string) =>
-      say`${command(shell`kubectl -n ${system} logs -l app.kubernetes.io/component=node-agent --prefix`)}   (docs/node-agent.md)`,
+      say`${command(shell`kubectl -n ${system} logs -l app.kubernetes.io/component=node-agent --prefix`)}   (docs/install.md#the-node-agent)`,
   ),
   letAgentTolerate: change(
     () =>
-      "if clients of a group run there, let the agent tolerate the taints of these nodes   (with Helm: nodeAgent.tolerations; docs/node-agent.md)",
+      "if clients of a group run there, let the agent tolerate the taints of these nodes   (with Helm: nodeAgent.tolerations; docs/install.md#the-node-agent)",
   ),
   upgradeNodes: change((minor: number) => `upgrade these nodes to 1.${minor} or newer`),
   addLinuxNode: change(() => "add a Linux node"),
@@ -85,7 +85,7 @@ export const ON_INSTALLATION = {
   enableApis: change(() => "upgrade the cluster, or enable these APIs with --runtime-config of the API server"),
   askAdministrator: change(() => "ask an administrator of the cluster to install redis-ha"),
   rehearseAfterInstall: change(() => "after the installation, run redis-ha switchover while a client writes"),
-  installWithImages: change(() => say`${command("redis-ha install --image IMAGE --boot-image IMAGE")}   (docs/images.md)`),
+  installWithImages: change(() => say`${command("redis-ha install --image IMAGE --boot-image IMAGE")}   (docs/install.md)`),
   enforcePodSecurity: change(
     (namespace: string) =>
       say`${command(shell`kubectl label namespace ${namespace} ${POD_SECURITY.label}=baseline --overwrite`)}   (with --dry-run=server it lists the pods that do not meet the standard)`,

@@ -21,13 +21,13 @@ const AROUND_MESH: ReadonlyMap<Mesh | undefined, string> = new Map([
 export const ON_NETWORK = {
   excludeGuardFromMesh: change(
     (mesh: Mesh | undefined) =>
-      `${AROUND_MESH.get(mesh) ?? `exclude port ${GUARD_PORT} from the service mesh`} (docs/webhook.md#service-meshes)`,
+      `${AROUND_MESH.get(mesh) ?? `exclude port ${GUARD_PORT} from the service mesh`} (docs/compatibility.md#service-meshes)`,
   ),
   admitHandlersToMesh: change((mesh: Mesh) => {
     const step = mesh.startsWith("Istio")
       ? "give the workload a PeerAuthentication with the mode PERMISSIVE, which restarts no pod"
       : "let its policy admit their connections without an identity";
-    return `if the service mesh ${mesh} requires mutual TLS, it keeps out the handlers of redis-ha: ${step} (docs/webhook.md#service-meshes)`;
+    return `if the service mesh ${mesh} requires mutual TLS, it keeps out the handlers of redis-ha: ${step} (docs/compatibility.md#service-meshes)`;
   }),
   findWhatKeepsOut: look(
     (namespace: string) =>

@@ -77,7 +77,7 @@ export const ON_PODS = {
   ),
   checkPort: look(
     (namespace: string, pod: string) =>
-      say`check the server's port and bind, NetworkPolicies, and a service mesh (docs/webhook.md): ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
+      say`check the server's port and bind, NetworkPolicies, and a service mesh (docs/compatibility.md): ${inNamespace(namespace, shell`describe pod ${pod}`)}`,
   ),
   restartForSecrets: change(() => "restart the pod, so that it reads the current Secrets"),
   readServerLog: look(

@@ -1,5 +1,5 @@
 /**
- * What the handlers and a pod's archiver say to each other (docs/design/archive.md): the orders, and the status that the
+ * What the handlers and a pod's archiver say to each other (docs/design/data.md): the orders, and the status that the
  * archiver returns for INFO. Neither carries data, credentials or an address. Times are in ms since 1970.
  */
 import { withoutInvisible } from "../text/invisible.ts";

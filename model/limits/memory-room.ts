@@ -1,4 +1,4 @@
-/** Divides an amount of memory (the room) among namespaces and their groups (docs/design/limits.md). Sizes are in bytes. Pure. */
+/** Divides an amount of memory (the room) among namespaces and their groups (docs/design/security.md). Sizes are in bytes. Pure. */
 
 const SHARE = {
   /** A namespace may reserve this fraction of the memory that other namespaces have not reserved. */

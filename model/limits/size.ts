@@ -1,4 +1,4 @@
-/** Estimates how much of the heap a value uses (docs/design/limits.md). Pure. */
+/** Estimates how much of the heap a value uses (docs/design/security.md). Pure. */
 
 /**
  * Upper estimates of V8's memory use, in bytes. `BYTES.key` applies only to maps with user-defined keys, such as labels

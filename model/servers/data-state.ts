@@ -1,4 +1,4 @@
-/** The one answer to "has this server the data?" (docs/design/data-state.md). Pure. */
+/** The one answer to "has this server the data?" (docs/design/data.md). Pure. */
 import type { Address, RedisUp, ReplicaSeen } from "../facts.ts";
 import { sameAddress } from "../members.ts";
 

@@ -1,4 +1,4 @@
-/** The types with which redis-ha watches what a full copy costs the server that sends it (docs/design/copies.md). */
+/** The types with which redis-ha watches what a full copy costs the server that sends it (docs/design/data.md). */
 
 /** The part of INFO that says what a copy costs. A value is 0 if the server does not report it. */
 export interface CopyLoad {

@@ -5,7 +5,7 @@ import { DOWN_AFTER_DEFAULT_MS } from "../settings/annotation-table.ts";
 import type { GroupSettings } from "../settings/settings.ts";
 
 /**
- * Whether a pod runs the guard (docs/design/guard.md). Without the annotation `guard`, the guard runs only if down-after has its
+ * Whether a pod runs the guard (docs/design/failover.md). Without the annotation `guard`, the guard runs only if down-after has its
  * default value. The guard changes down-after, so it would override the user's own value.
  */
 export function hasGuard({ guard, sentinel, port, downAfterMs }: GroupSettings): boolean {
@@ -30,7 +30,7 @@ export const GUARD_STATES = [
 ] as const;
 
 /**
- * Whether the guard lets its server take part in elections (docs/design/elections.md).
+ * Whether the guard lets its server take part in elections (docs/design/failover.md).
  * - "good": it does.
  * - "cut-off": the pod was cut off or stopped, and may have missed a change of master.
  * - "copying": a full copy has begun, and the server has not caught up yet.

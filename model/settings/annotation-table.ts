@@ -78,7 +78,7 @@ export const MAX_LAG_FLOOR_S = 2;
 export const MAX_LAG_CEILING_S = 10;
 /**
  * The default of `min-replicas-max-lag` with `durability: replicated`. Redis cannot check a shorter lag, because
- * replicas report once a second (docs/design/partitions.md).
+ * replicas report once a second (docs/design/failover.md).
  */
 export const MAX_LAG_REPLICATED_S = 1;
 export const MIN_REPLICAS_REPLICATED = 1;
@@ -200,7 +200,7 @@ export const TABLE = {
     allowed: "asynchronous or replicated",
     ...defaultsTo("asynchronous"),
     description:
-      "replicated: the master accepts writes only while enough replicas have reported within the last second: at least one, and in larger groups as many as min-replicas-to-write (docs/durability.md).",
+      "replicated: the master accepts writes only while enough replicas have reported within the last second: at least one, and in larger groups as many as min-replicas-to-write (docs/promise.md).",
   },
   minReplicasToWrite: {
     key: ANNOTATION.minReplicasToWrite,
@@ -311,7 +311,7 @@ export const TABLE = {
     allowed: "1 to 63 letters, digits, - or _",
     defaultText: "NAMESPACE.CLUSTER",
     description:
-      "The name of the group in Sentinel, for clients that connect through Sentinel with a fixed name such as mymaster (docs/clients). It cannot change while the group runs.",
+      "The name of the group in Sentinel, for clients that connect through Sentinel with a fixed name such as mymaster (docs/clients.md). It cannot change while the group runs.",
   },
   promotion: {
     key: ANNOTATION.promotion,
@@ -420,7 +420,7 @@ export const TABLE = {
     allowed: "none, NodePort or LoadBalancer",
     ...defaultsTo("none"),
     description:
-      "The type of the master Service, for clients outside of the cluster; they connect to it and cannot use the sentinels (docs/expose.md).",
+      "The type of the master Service, for clients outside of the cluster; they connect to it and cannot use the sentinels (docs/clients.md#clients-outside-the-cluster).",
   },
   tls: {
     key: ANNOTATION.tls,

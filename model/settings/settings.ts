@@ -203,7 +203,7 @@ export function parseSettings(
 
 /**
  * Returns min-replicas-to-write for a number of Redis pods. The annotation of that name overrides the default.
- * By default, a master accepts writes only while too few other pods remain to elect a second master (docs/design/partitions.md).
+ * By default, a master accepts writes only while too few other pods remain to elect a second master (docs/design/failover.md).
  * Example: with 5 pods the master needs 2 replicas, and the other 2 pods are not a majority.
  */
 export function minReplicasFor(
@@ -225,7 +225,7 @@ export function minReplicasFor(
 export const MAX_LAG_OVERRUN_MS = 2000;
 
 /**
- * The default of min-replicas-max-lag in seconds: down-after minus 2 s, clamped to 2–10 s (docs/design/partitions.md).
+ * The default of min-replicas-max-lag in seconds: down-after minus 2 s, clamped to 2–10 s (docs/design/failover.md).
  * The goal is that an isolated master stops taking writes before Sentinel reports it as down.
  * The minimum keeps one late acknowledgement of a replica from stopping the writes of a healthy master.
  */

@@ -1,6 +1,6 @@
 /**
  * The two conditions that the handlers keep in the status of a group's master Service. Through them a team reads the state of
- * its groups with the rights of its own namespace (docs/design/status.md). Pure.
+ * its groups with the rights of its own namespace (docs/design/kubernetes.md). Pure.
  */
 
 import type { GroupStatus } from "./status.ts";

@@ -29,7 +29,7 @@ export const CONNECTION = {
 
 /**
  * How long the handlers trust a pod's IP address without fresh information, in ms. Kubernetes may give the address to
- * another pod, which must not receive the group's password (docs/design/limits.md).
+ * another pod, which must not receive the group's password (docs/design/security.md).
  */
 export const ADDRESS = {
   /**

@@ -11,7 +11,7 @@ export const FAILOVER = {
   silentReplicasInAllMs: 3000,
   /**
    * redis-ha can choose a master only while a majority of the sentinels and one Redis answer. If too few servers answer
-   * for this long, timers such as `silentReplicaMs` restart when the servers return (docs/design/recovery.md).
+   * for this long, timers such as `silentReplicaMs` restart when the servers return (docs/design/data.md).
    */
   majorityGapMs: 3000,
   /**

@@ -1,4 +1,4 @@
-/** The times with which redis-ha watches a full copy (docs/design/copies.md). */
+/** The times with which redis-ha watches a full copy (docs/design/data.md). */
 export const COPIES = {
   /** The rate of writes is measured over at least this time. */
   sampleMs: 900,

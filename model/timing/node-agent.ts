@@ -1,4 +1,4 @@
-/** Defines when a silent pod is given up, and the pace of the node agent (docs/node-agent.md). */
+/** Defines when a silent pod is given up, and the pace of the node agent (docs/install.md#the-node-agent). */
 
 export const GIVE_UP = {
   /** How long a pod must be silent. A master that was replaced for its silence is given up at once. */

@@ -18,7 +18,7 @@ export const LEADERSHIP = {
 /** A process that is asked to stop first finishes its changes of master, for at most `finishMs`. */
 export const LEAVING = { finishMs: 8000, pollMs: 20 } as const;
 
-/** Rounds that run on a timer (handlers/limits/schedule.ts, docs/design/handlers.md). They find changes that cause no event. */
+/** Rounds that run on a timer (handlers/limits/schedule.ts, docs/design/kubernetes.md). They find changes that cause no event. */
 export const ROUTINE = {
   /** A round is due this long after the last one. */
   roundMs: 1000,

@@ -1,6 +1,6 @@
 /** Defines the timing for waiting for kube-proxy, patching the master Service and disconnecting clients. */
 
-/** A hand-over waits until kube-proxy on every node can apply a change of the Service without delay (docs/design/routing.md). */
+/** A hand-over waits until kube-proxy on every node can apply a change of the Service without delay (docs/design/switchover.md). */
 export const PROXIES = {
   /** The default of minSyncPeriod: after a sync, kube-proxy applies nothing for this time. */
   minSyncMs: 1000,
@@ -30,7 +30,7 @@ export const PROXIES = {
 export const ROUTING = {
   /**
    * The total timeout of the patch, including retries. It exceeds 30 s, because an unresponsive admission webhook can
-   * delay every write for that long (`timeoutSeconds`, docs/design/routing.md).
+   * delay every write for that long (`timeoutSeconds`, docs/design/switchover.md).
    */
   patchMs: 31_000,
   /**
@@ -59,17 +59,17 @@ export const ROUTING = {
   drainMs: [60, 90, 250, 300, 300, 200, 300],
   /**
    * Pauses before two more disconnections. A kube-proxy that had just begun a sync applies the change a second later
-   * (docs/design/routing.md). Clients that connect during that second would otherwise stay on the old master for ever.
+   * (docs/design/switchover.md). Clients that connect during that second would otherwise stay on the old master for ever.
    */
   disconnectLateMs: [900, 1500],
   /**
    * Replaces `disconnectLateMs` for an old master that becomes reachable again. The pauses grow exponentially to cover
-   * a minute. If the whole node was cut off, its kube-proxy can take that long to see the change (docs/design/routing.md).
+   * a minute. If the whole node was cut off, its kube-proxy can take that long to see the change (docs/design/switchover.md).
    */
   disconnectReturnedMs: [900, 1000, 2000, 4000, 8000, 16_000, 32_000],
   /**
    * A rate limit for restoring the Service's selector while another program keeps changing it: one repair in this time.
-   * The first few repairs are not delayed (docs/design/objects.md).
+   * The first few repairs are not delayed (docs/design/kubernetes.md).
    */
   repairEveryMs: 1000,
   /** The count of repairs starts again after this time without a repair: the other program has stopped. */

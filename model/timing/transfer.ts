@@ -1,5 +1,5 @@
 /**
- * Time limits for a planned change of master (docs/design/hand-over.md): within the group (hand-over), from a plain Redis
+ * Time limits for a planned change of master (docs/design/switchover.md): within the group (hand-over), from a plain Redis
  * (adoption), or back to it (release). A hand-over waits for these events in order, at most about 45 s in total:
  * 1. kube-proxy is idle: `PROXIES.waitMs`, 5 s (routing.ts). Writes are paused only after this wait.
  * 2. A replica catches up (`catchUpMs`, 1.5 s) and is promoted: `promoteWithinMs`, 4 s for both.

@@ -21,11 +21,11 @@ export const SENTINELS = {
   askMs: 100,
   /** How long the sentinels may take to tell each other of a new master. They send a hello about every 2 s. */
   helloSpreadMs: 10_000,
-  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (docs/design/partitions.md). */
+  /** If a sentinel's PING has had no answer for this long, the sentinel is cut off from the master (docs/design/failover.md). */
   unansweredMs: 1000,
   /**
    * How long redis-ha suspects a network partition after a sentinel goes silent or loses contact with the master. See
-   * `mayBeCutOff` in handlers/decide/replication/attach.ts, and docs/design/partitions.md.
+   * `mayBeCutOff` in handlers/decide/replication/attach.ts, and docs/design/failover.md.
    */
   cutOffMs: 60_000,
   /** How long to wait for the first answers of the sentinels, when they are new or were all restarted. */
@@ -92,7 +92,7 @@ export const REPLICATION = {
 export const ROLL_OUT = {
   /**
    * If a deleted pod has no replacement after this time, redis-ha expects none. min-replicas-to-write then drops to the
-   * value for the smaller group (docs/design/partitions.md).
+   * value for the smaller group (docs/design/failover.md).
    */
   replacedMs: 60_000,
   /**

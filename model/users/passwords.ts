@@ -1,4 +1,4 @@
-/** The facts, the memory and the actions of a change of the group's password (docs/design/passwords.md). */
+/** The facts, the memory and the actions of a change of the group's password (docs/design/security.md). */
 import type { AdvisedWorkload } from "../advice/kubectl.ts";
 import type { Unread } from "../lookup.ts";
 import type { Reason } from "../reasons.ts";

@@ -1,6 +1,6 @@
 /**
  * What a group knows about its ACL users: what is declared, what was declared before, and what was changed at run time
- * (docs/design/passwords.md). A declaration is a user's line in the configuration or in the ACL file. Pure.
+ * (docs/design/security.md). A declaration is a user's line in the configuration or in the ACL file. Pure.
  */
 import type { PrintedRules } from "./acl-rules.ts";
 import type { UserRules } from "./acl-users.ts";

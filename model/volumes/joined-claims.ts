@@ -1,6 +1,6 @@
 /**
  * The annotation MARK.joined: when each claim last ran beside a master. A claim with the same name that was created
- * later is another volume, whose data did not come from the group (docs/design/recovery.md). Pure.
+ * later is another volume, whose data did not come from the group (docs/design/data.md). Pure.
  */
 
 /** The record has at most this many claims, whatever a tenant writes. */

@@ -1,4 +1,4 @@
-/** The pool of claims from which the pods of a Deployment with one claim get their own (docs/design/claims.md). Pure. */
+/** The pool of claims from which the pods of a Deployment with one claim get their own (docs/design/data.md). Pure. */
 import type { PersistentVolumeClaim, Pod } from "../../kube/types.ts";
 import { parseJson } from "../limits/long-values.ts";
 import { MAX_NAME_LENGTH, POOL } from "../names.ts";

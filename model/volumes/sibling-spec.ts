@@ -1,4 +1,4 @@
-/** Says which class and size a new sibling gets (docs/design/claims.md). Pure. */
+/** Says which class and size a new sibling gets (docs/design/data.md). Pure. */
 import type { PersistentVolumeClaim } from "../../kube/types.ts";
 import type { GroupSettings } from "../settings/settings.ts";
 import { isInline, type Pool, siblingsOf, sizeOfClaim } from "./pool.ts";

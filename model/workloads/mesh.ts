@@ -1,4 +1,4 @@
-/** What redis-ha knows about service meshes, by their documentation (docs/webhook.md#service-meshes). Pure. */
+/** What redis-ha knows about service meshes, by their documentation (docs/compatibility.md#service-meshes). Pure. */
 
 export type Mesh = "Istio" | "Istio ambient" | "Linkerd" | "Consul" | "Kuma";
 

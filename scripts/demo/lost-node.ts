@@ -25,7 +25,7 @@ async function untilSpread(group: Group): Promise<void> {
 export async function showLostNode(group: Group, expected: Expected): Promise<Gaps | undefined> {
   const { k8s } = group;
   if (!("cluster" in k8s.where)) {
-    line("skipped: the demo powers off a node only in the project's own cluster (docs/node-agent.md)");
+    line("skipped: the demo powers off a node only in the project's own cluster (docs/install.md)");
     return undefined;
   }
   await step("kubectl apply -k manifests/overlays/node-agent", () => setNodeAgent(k8s, true));

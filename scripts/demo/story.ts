@@ -79,7 +79,7 @@ export async function tellStory(k8s: K8s, namespace: string, withExtras: boolean
   const lost = missing === 0 ? green("none was lost") : red(`${missing} were lost`);
   line(`Of ${acked} acknowledged writes, ${lost}. All ${keptKeys} keys of the plain Redis are there.`);
   if (killed.fault.lostWrites > 0)
-    line(dim("Redis replicates asynchronously, so a killed master can take its last writes with it (docs/durability.md)."));
+    line(dim("Redis replicates asynchronously, so a killed master can take its last writes with it (docs/promise.md)."));
 
   return {
     readyMs,

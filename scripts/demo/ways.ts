@@ -1,4 +1,4 @@
-/** Chooses how the demo gets its cluster (docs/design/build.md). Each method, such as kind or --context, is a `Way`. */
+/** Chooses how the demo gets its cluster (docs/design/kubernetes.md). Each method, such as kind or --context, is a `Way`. */
 import type { K8s } from "../driver/k8s.ts";
 
 export interface DemoCluster {

@@ -1,4 +1,4 @@
-/** Makes all parts of a release in one folder. docs/release.md lists them. */
+/** Makes all parts of a release in one folder. docs/install.md lists them. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { asYaml, manifests } from "../../cli/install/manifests.ts";

@@ -1,5 +1,5 @@
 /**
- * Builds the images redis-ha and redis-ha-boot without a container engine (docs/design/build.md). They have the same content as the
+ * Builds the images redis-ha and redis-ha-boot without a container engine (docs/design/kubernetes.md). They have the same content as the
  * images from docker/Dockerfile.
  */
 import { basename, join } from "node:path";

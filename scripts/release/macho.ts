@@ -1,6 +1,6 @@
 /**
  * Adds an ad hoc signature to a 64-bit Mach-O executable. macOS on arm64 starts no program without a signature. The
- * formats are in Apple's mach-o/loader.h and kern/cs_blobs.h (docs/design/build.md). Pure.
+ * formats are in Apple's mach-o/loader.h and kern/cs_blobs.h (docs/design/kubernetes.md). Pure.
  */
 import { hash } from "node:crypto";
 

@@ -1,4 +1,4 @@
-/** The entry point of `npm run release -- [build | push | github]` (docs/release.md). */
+/** The entry point of `npm run release -- [build | push | github]` (docs/install.md). */
 import { resolve } from "node:path";
 import { argv, env } from "node:process";
 import { Command } from "commander";

@@ -144,7 +144,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     needs: ["debian"],
     from: { ci: program(["test/monitoring/main.ts"]) },
   },
-  // The next four stages use little CPU, so they run side by side (docs/design/build.md).
+  // The next four stages use little CPU, so they run side by side (docs/design/kubernetes.md).
   conformance: {
     what: "the simulator's models compared with real servers",
     limitMinutes: 10,

@@ -184,7 +184,7 @@ test("warns of a versioned bucket until it has the guide's lifecycle rule", asyn
   const all = [store, ...[minio, garage].map((one) => openStore(one.location(), one.secretFolder))];
   const warnings = all.map((one) => warningAfterUse(one));
   expect(await Promise.all(warnings)).toEqual([expect.stringContaining("is versioned"), undefined, undefined]);
-  const guide = await readFile(new URL("../../docs/stores.md", import.meta.url), "utf8");
+  const guide = await readFile(new URL("../../docs/archive.md", import.meta.url), "utf8");
   const LifecycleConfiguration = JSON.parse(/\{\s+"Rules"[^`]+/.exec(guide)?.[0] ?? "");
   await minio.client.send(new PutBucketLifecycleConfigurationCommand({ Bucket, LifecycleConfiguration }));
   expect(await store.versionsWarning()).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
  * Tests how the boot script treats a container's command and arguments. The server must start with the user's settings,
- * and always as a replica (law 1 in docs/principles.md). If the script refuses the start, it must say why.
+ * and always as a replica (law 1 in docs/architecture.md). If the script refuses the start, it must say why.
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** A sentinel must not watch its group under two names: it would hold two elections (docs/design/passwords.md). */
+/** A sentinel must not watch its group under two names: it would hold two elections (docs/design/security.md). */
 import { expect, onTestFinished, test } from "vitest";
 import { REDIS_PORT } from "../../model/names.ts";
 import { serverBinary } from "../servers/supported.ts";

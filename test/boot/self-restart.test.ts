@@ -1,5 +1,5 @@
 /**
- * A server must never start as a master (law 1 in docs/principles.md). This also applies to DEBUG RESTART, which
+ * A server must never start as a master (law 1 in docs/architecture.md). This also applies to DEBUG RESTART, which
  * bypasses the boot script.
  */
 import { expect, test } from "vitest";

@@ -194,7 +194,7 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       master.startRedis([], { env: await environmentOf(handlers, master) });
       const newMaster = await whole(handlers);
       // If the application changes min-replicas-to-write, redis-ha must set it back to 1. Test this on a replica,
-      // because redis-ha waits a minute before it lowers the value on the master (docs/design/partitions.md).
+      // because redis-ha waits a minute before it lowers the value on the master (docs/design/failover.md).
       const pod = handlers.pods.find((one) => one !== newMaster);
       await pod?.call("config", "set", "min-replicas-to-write", "7");
       await until(

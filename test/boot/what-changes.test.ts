@@ -1,4 +1,4 @@
-/** Compares a plain Redis with the group that replaces it, and requires every difference to be on the page docs/what-changes.md. */
+/** Compares a plain Redis with the group that replaces it, and requires every difference to be on the page docs/settings.md. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -7,7 +7,7 @@ import type { Pod } from "./pod.ts";
 import { until } from "./wait.ts";
 import { allSettings, Workload } from "./workload.ts";
 
-const PAGE = readFileSync(join(import.meta.dirname, "../../docs/what-changes.md"), "utf8");
+const PAGE = readFileSync(join(import.meta.dirname, "../../docs/settings.md"), "utf8");
 
 /** Whether the first column of the table below this heading has the name. A `*` in the table stands for any text. */
 function listedUnder(heading: string): (name: string) => boolean {

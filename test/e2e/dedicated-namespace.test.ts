@@ -1,5 +1,5 @@
 /**
- * Tests the admission policies that limit a compromised webhook in a namespace dedicated to redis-ha (docs/design/isolation.md). The
+ * Tests the admission policies that limit a compromised webhook in a namespace dedicated to redis-ha (docs/design/security.md). The
  * policies see only the final object, so the tests send the malicious objects directly, as dry runs.
  * chosen-namespaces.test.ts runs a real group in a dedicated namespace.
  */

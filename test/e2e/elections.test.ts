@@ -1,4 +1,4 @@
-/** Only a server with the history of the last master is elected (docs/design/elections.md). */
+/** Only a server with the history of the last master is elected (docs/design/failover.md). */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

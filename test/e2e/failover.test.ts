@@ -46,7 +46,7 @@ async function checkTimeline(group: Group, since: number, kind: Timeline["kind"]
 
 /**
  * Scales a group of three down to two pods, and checks that min-replicas-to-write is still 1. redis-ha waits a minute
- * before it lowers the setting, because the master may be cut off before a replacement pod has started (docs/design/partitions.md).
+ * before it lowers the setting, because the master may be cut off before a replacement pod has started (docs/design/failover.md).
  */
 async function checkMinReplicasStays(k8s: K8s, group: Group): Promise<void> {
   const { name, ip } = await group.master();

@@ -1,4 +1,4 @@
-/** Tests the steps of docs/charts/README.md on a running release. Helm 4 uses server-side apply, and gets no flag. */
+/** Tests the steps of docs/gitops.md on a running release. Helm 4 uses server-side apply, and gets no flag. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -22,7 +22,7 @@ const EXPECTED = { replicas: 2, sentinels: 3 };
 const COUNTS_MS = 60_000;
 /**
  * An application that gets the password from the Secret through an environment variable. Each command has a timeout,
- * because it could otherwise hang when the master's pod terminates (docs/clients/README.md).
+ * because it could otherwise hang when the master's pod terminates (docs/clients.md).
  */
 const APPLICATION = `
 apiVersion: v1

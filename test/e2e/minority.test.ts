@@ -1,4 +1,4 @@
-/** In a group of five pods, the node with the master and one replica is cut off (docs/design/partitions.md, simulator seed 750268). */
+/** In a group of five pods, the node with the master and one replica is cut off (docs/design/failover.md, simulator seed 750268). */
 import { expect } from "vitest";
 import { ANNOTATION, REDIS_PORT } from "../../model/names.ts";
 import { heal, nodeExec, nodeNames, partition } from "../../scripts/cluster/cluster.ts";

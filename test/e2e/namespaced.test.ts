@@ -49,7 +49,7 @@ function overlayFor(namespace: string, folder: string): string {
   return overlay;
 }
 
-/** Publishes the CA of the installation, as the two commands in docs/webhook.md do. */
+/** Publishes the CA of the installation, as the two commands in docs/architecture.md do. */
 async function publishCa(k8s: K8s, namespace: string): Promise<void> {
   const ca = await waitUntil("the CA of the installation", 60_000, async () => {
     const { data } = await k8s.kube.get<Secret>(PATH.secrets(namespace, "redis-ha-webhook-tls"));

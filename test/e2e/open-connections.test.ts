@@ -86,7 +86,7 @@ async function allLeft(client: ClientPod, old: string, withinMs: number): Promis
 
 /**
  * Returns the time at which routing switched to the new master, by the client's clock. Usually this is the end of the
- * gap in writes. But a node may still route a connection to the former master after the gap (docs/design/routing.md). In that case,
+ * gap in writes. But a node may still route a connection to the former master after the gap (docs/design/switchover.md). In that case,
  * returns the time of the last READONLY error.
  */
 async function routedAt(client: ClientPod): Promise<number> {

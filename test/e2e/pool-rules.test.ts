@@ -1,4 +1,4 @@
-/** The rules of a pool of claims (docs/design/claims.md) that need a real cluster. */
+/** The rules of a pool of claims (docs/design/data.md) that need a real cluster. */
 import { expect } from "vitest";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { ANNOTATION, HANDLERS_ACCOUNT, LABEL, POOL, SYSTEM_NAMESPACE } from "../../model/names.ts";

@@ -1,4 +1,4 @@
-/** Tests a group in a cluster that changes or refuses the writes of redis-ha (docs/design/refused-writes.md). */
+/** Tests a group in a cluster that changes or refuses the writes of redis-ha (docs/design/switchover.md). */
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { PATH } from "../../kube/paths.ts";

@@ -1,4 +1,4 @@
-/** Tests separate handlers (docs/design/isolation.md). A fault in the handlers of one namespace must not harm another namespace. */
+/** Tests separate handlers (docs/design/security.md). A fault in the handlers of one namespace must not harm another namespace. */
 import { join } from "node:path";
 import { expect } from "vitest";
 import { askHandlers, handlerPods } from "../../cli/handlers.ts";

@@ -1,4 +1,4 @@
-/** Which data a group starts with (docs/reference/recovery-rules.md), on a real cluster with MinIO. */
+/** Which data a group starts with (docs/recovery.md), on a real cluster with MinIO. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";

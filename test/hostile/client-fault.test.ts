@@ -1,6 +1,6 @@
 /**
  * Tests that `isClientFault` recognises an uncaught exception from ioredis. ioredis throws one if a null reply arrives
- * while no command is pending. For this reason, redis-ha checks each reply before ioredis reads it (docs/design/limits.md).
+ * while no command is pending. For this reason, redis-ha checks each reply before ioredis reads it (docs/design/security.md).
  */
 import { createServer } from "node:net";
 import { Redis } from "ioredis";

@@ -1,6 +1,6 @@
 /**
  * Fuzzes the handlers' Redis and Sentinel connections with random replies, and prints the result as a line of JSON.
- * Unlike redis-ha (docs/design/limits.md), this process also exits on an uncaught exception from ioredis.
+ * Unlike redis-ha (docs/design/security.md), this process also exits on an uncaught exception from ioredis.
  * Usage: `scripts/node test/hostile/fuzz.ts [REPLIES] [SEED]`
  */
 import { setTimeout as sleep } from "node:timers/promises";

@@ -138,7 +138,7 @@ const POWER_FAILURE: Step = {
   },
   take: async (life) => {
     life.hasCrashed = true;
-    // Nothing closes the connections to a node without power, and these clients have no timeout (docs/clients/README.md).
+    // Nothing closes the connections to a node without power, and these clients have no timeout (docs/clients.md).
     await life.client.call("redeploy", life.login);
   },
 };

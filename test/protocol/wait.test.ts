@@ -1,5 +1,5 @@
 /**
- * Runs the code of docs/durability.md with real ioredis and redis-py, and kills a real master while WAIT blocks. A TCP
+ * Runs the code of docs/promise.md with real ioredis and redis-py, and kills a real master while WAIT blocks. A TCP
  * relay is the stand-in for the master Service, and the test promotes the replica.
  */
 import { execFile } from "node:child_process";
@@ -19,9 +19,9 @@ const run = promisify(execFile);
 type Way = "pipeline" | "two calls";
 
 function documented(language: string): string {
-  const page = readFileSync(join(ROOT, "docs/durability.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/promise.md"), "utf8");
   const code = new RegExp(`\`\`\`${language}\n([^]*?)\`\`\``).exec(page)?.[1];
-  if (code === undefined) throw new Error(`docs/durability.md has no ${language} code`);
+  if (code === undefined) throw new Error(`docs/promise.md has no ${language} code`);
   return code;
 }
 

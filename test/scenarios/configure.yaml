@@ -57,7 +57,7 @@ the annotation has priority, whatever the size:
         - configure b min-replicas-max-lag=7
 
 durability replicated needs one replica in every size, and the shortest lag:
-  about: the promise must also be true with one replica (docs/durability.md)
+  about: the promise must also be true with one replica (docs/promise.md)
   show: [configure-redis]
   rounds:
     - settings: { minReplicasToWrite: 1, minReplicasMaxLagS: 1 }
@@ -111,7 +111,7 @@ replicas that answer and are being deleted do not count:
       plan: ["forget at a: 10.0.0.2 10.0.0.3"]
 
 in a group of five the master needs two replicas:
-  about: a master that is cut off with one replica is a minority, and the other three can elect another master (docs/design/partitions.md)
+  about: a master that is cut off with one replica is a minority, and the other three can elect another master (docs/design/failover.md)
   show: [configure-redis]
   rounds:
     - redis: { a: master 1000 min=1, b: replica a 1000 min=1, c: replica a 1000, d: replica a 1000, e: replica a 1000 }

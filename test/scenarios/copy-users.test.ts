@@ -1,4 +1,4 @@
-/** Tests the table of docs/reference/user-rules.md, from the servers' users to the plan. The servers are stand-ins. */
+/** Tests the table of docs/password.md, from the servers' users to the plan. The servers are stand-ins. */
 import { randomBytes } from "node:crypto";
 import { describe, expect, test } from "vitest";
 import { decide } from "../../handlers/decide/decide.ts";

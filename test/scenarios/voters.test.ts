@@ -1,4 +1,4 @@
-/** The rules of docs/design/voters.md and of stuck rollouts that need facts for which a scenario has no words. */
+/** The rules of docs/design/failover.md and of stuck rollouts that need facts for which a scenario has no words. */
 import { expect, test } from "vitest";
 import { withRolloutHelp } from "../../handlers/decide/diagnosis/what-helps.ts";
 import { tooFewVoters, votesNeeded } from "../../handlers/decide/failover/missing-voters.ts";

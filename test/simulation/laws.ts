@@ -40,7 +40,7 @@ const LOOK_MS = 500;
 const MAX_BUSY_MASTER_MS = 30_000;
 /**
  * The time in ms within which the handlers must repair a changed selector. They repair it at once, or once a second if
- * it keeps changing (docs/design/objects.md). The rest of the limit allows for delays of the API server.
+ * it keeps changing (docs/design/kubernetes.md). The rest of the limit allows for delays of the API server.
  */
 const ASTRAY_MS = 4000;
 /**
@@ -264,7 +264,7 @@ export class Laws {
 
   /**
    * Checks the law PAUSE when a handler sends CLIENT UNPAUSE. If there is a new master, the old master must already be
-   * a replica (docs/design/hand-over.md).
+   * a replica (docs/design/switchover.md).
    */
   #lifted(handler: string, ip: string): void {
     const { running, master } = this.#group;

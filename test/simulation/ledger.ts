@@ -40,7 +40,7 @@ interface AcceptedWrite {
 const STOPS_LATE_MS = MAX_LAG_OVERRUN_MS + 1500;
 /**
  * How long a new master may take writes without replicas, in ms. min-replicas-to-write rises only after
- * the replicas have synced (docs/design/partitions.md). If the master is cut off earlier, it takes writes throughout the partition.
+ * the replicas have synced (docs/design/failover.md). If the master is cut off earlier, it takes writes throughout the partition.
  */
 const FIRST_COPY_MS = 3000;
 
@@ -144,7 +144,7 @@ export class Ledger {
 
   /**
    * Whether the mtime of the server's append-only file is misleading. If replication lagged at time `at`, the file
-   * looks newer than its data is. redis-ha cannot detect the lag, because the file has no offset (docs/reference/recovery-rules.md).
+   * looks newer than its data is. redis-ha cannot detect the lag, because the file has no offset (docs/recovery.md).
    */
   #appendedLate({ disk }: RedisServer, at: number): boolean {
     const troubles = this.servers.filter((one) => one.disk === disk).flatMap((one) => this.troubles.of(one));

@@ -1,4 +1,4 @@
-/** Deliberate bugs in the rules about who may be elected, and when a master must take writes (docs/design/elections.md). */
+/** Deliberate bugs in the rules about who may be elected, and when a master must take writes (docs/design/failover.md). */
 import { change, type Mutant } from "./mutant.ts";
 
 const STANDING = "test/simulation/cluster/standing.ts";

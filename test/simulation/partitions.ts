@@ -49,12 +49,12 @@ export class Partitions {
   /**
    * Marks the servers on `hosts` as partitioned. `reached` lists the hosts that they can still reach. The mark is
    * "parted" if a master there still has enough replicas to take writes, otherwise "cut off". Even a "parted" master
-   * can be replaced if the sentinels run in separate pods (docs/design/partitions.md).
+   * can be replaced if the sentinels run in separate pods (docs/design/failover.md).
    */
   markPartitioned(hosts: readonly Host[], reached = hosts): () => void {
-    // Duplicate the min-replicas-to-write formula (docs/design/partitions.md), so that a bug in the product's version is detected.
+    // Duplicate the min-replicas-to-write formula (docs/design/failover.md), so that a bug in the product's version is detected.
     const minReplicas = Math.floor((this.#group.shape.replicas - 1) / 2);
-    // Count only the current pods. Pods created during the partition do not count as replicas (docs/design/partitions.md).
+    // Count only the current pods. Pods created during the partition do not count as replicas (docs/design/failover.md).
     const takesWrites = this.#group.pods.filter(({ host }) => reached.includes(host)).length > minReplicas;
     return this.markHosts(hosts, takesWrites ? "parted" : "cut off");
   }

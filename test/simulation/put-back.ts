@@ -61,7 +61,7 @@ export async function stopAndStart(group: SimGroup, stop: Stop | undefined): Pro
   if (stop === undefined) return undefined;
   const { world, writers, nodes, pods } = group;
   const pod = pods[stop.ordinal % pods.length];
-  // The times of files and PVCs can be compared only if the clocks agree (docs/reference/recovery-rules.md).
+  // The times of files and PVCs can be compared only if the clocks agree (docs/recovery.md).
   const hosts = [...nodes, ...group.handlers.flatMap(({ proc }) => proc?.host ?? [])];
   if (pod === undefined || hosts.some(({ clockOffset }) => clockOffset !== 0)) return undefined;
   const until = (isReached: () => boolean, ms = STEP_MS) => world.run(world.now + ms, isReached);

@@ -82,7 +82,7 @@ class Watch {
     world.schedule(LOOK_MS, () => this.#look());
   }
 
-  /** Nothing can stop the servers of pods that were written off, until their node returns (docs/design/partitions.md). */
+  /** Nothing can stop the servers of pods that were written off, until their node returns (docs/design/failover.md). */
   #isOutOfReach(server: RedisServer): boolean {
     const { pods, network, control } = this.#group;
     const pod = network.blocked(server.site.host, control) ? pods.find(({ redis }) => redis === server) : undefined;

@@ -1,5 +1,5 @@
 /**
- * Passes the bytes of each client through a check before OpenSSL reads them (docs/design/webhook-limits.md). OpenSSL parses all certificates
+ * Passes the bytes of each client through a check before OpenSSL reads them (docs/design/security.md). OpenSSL parses all certificates
  * of a client before it verifies them, and hostile certificates would block the webhook for seconds.
  */
 import type { Socket } from "node:net";

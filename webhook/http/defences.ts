@@ -1,4 +1,4 @@
-/** Protects the webhook's server from callers other than the API server (docs/design/webhook-limits.md). */
+/** Protects the webhook's server from callers other than the API server (docs/design/security.md). */
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Server } from "node:https";
 import type { PeerCertificate, TLSSocket } from "node:tls";

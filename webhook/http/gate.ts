@@ -1,5 +1,5 @@
 /**
- * Decides which bytes of a connection reach Node's HTTP parser (docs/design/webhook-limits.md). This limits memory: the parser allocates
+ * Decides which bytes of a connection reach Node's HTTP parser (docs/design/security.md). This limits memory: the parser allocates
  * objects for every request and chunk in its input, even after the connection was destroyed.
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";

@@ -1,6 +1,6 @@
 /**
  * Starts TLS handshakes round-robin by client address. So a pod that opens many connections does not delay the API
- * server (docs/design/webhook-limits.md).
+ * server (docs/design/security.md).
  */
 import type { Socket } from "node:net";
 import type { Server } from "node:tls";

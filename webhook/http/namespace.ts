@@ -1,6 +1,6 @@
 /**
  * Reads the namespace from the first bytes of an AdmissionReview. The webhook needs the namespace early, because it
- * queues requests by namespace before it reads their whole bodies (docs/design/webhook-limits.md).
+ * queues requests by namespace before it reads their whole bodies (docs/design/security.md).
  */
 import type { Readable } from "node:stream";
 

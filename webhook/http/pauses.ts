@@ -1,5 +1,5 @@
 /**
- * Delays the next admission reviews of a namespace or a caller that uses much CPU time (docs/design/webhook-limits.md). turns.ts limits only
+ * Delays the next admission reviews of a namespace or a caller that uses much CPU time (docs/design/security.md). turns.ts limits only
  * the bytes that are processed at once. Without these pauses, the reviews of one tenant could use all CPU time, and the
  * TLS handshakes for other tenants would wait.
  */

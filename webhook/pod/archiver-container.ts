@@ -143,7 +143,7 @@ export function checkArchiver(pod: JsonObject, settings: GroupSettings, image: s
   );
   if (image === undefined)
     errors.push(
-      `${key}: this installation does not know the image of redis-ha. An administrator can set REDIS_HA_ARCHIVER_IMAGE in the Deployment redis-ha (docs/images.md)`,
+      `${key}: this installation does not know the image of redis-ha. An administrator can set REDIS_HA_ARCHIVER_IMAGE in the Deployment redis-ha (docs/install.md)`,
     );
   return errors;
 }

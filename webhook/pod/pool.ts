@@ -1,4 +1,4 @@
-/** Gives a pod its own claim instead of the shared data volume of its template (docs/design/claims.md). Pure. */
+/** Gives a pod its own claim instead of the shared data volume of its template (docs/design/data.md). Pure. */
 import { ANNOTATION, POOL } from "../../model/names.ts";
 import { inlineOriginal, isInline, poolOf, siblingName, siblingsOf } from "../../model/volumes/pool.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";

@@ -116,7 +116,7 @@ const isPortOf = (container: JsonObject, given: Json | undefined, port: number):
 export const aliveProbe = (port: number): JsonObject => ({ exec: { command: [INJECTED.aliveCommand, String(port)] } });
 
 /**
- * Adds exec probes, because a TLS server logs a warning for each TCP probe (docs/design/tls.md). They start redis-cli or
+ * Adds exec probes, because a TLS server logs a warning for each TCP probe (docs/design/security.md). They start redis-cli or
  * valkey-cli, and run less often than TCP probes. No liveness probe is added: it would restart a server that only
  * stalls for a minute. The kubelet still restarts a server that exits.
  */

@@ -1,6 +1,6 @@
 /**
  * Spreads the group's pods over nodes and zones, unless the pod has its own topologySpreadConstraints or
- * podAntiAffinity (docs/design/objects.md).
+ * podAntiAffinity (docs/design/kubernetes.md).
  */
 import { ANNOTATION, LABEL, PREFIX } from "../../model/names.ts";
 import { POD_NAME_LABEL, placeInStatefulSet } from "../../model/workloads/stateful-set.ts";

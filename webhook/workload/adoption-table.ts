@@ -1,6 +1,6 @@
 /**
  * Classifies a workload that runs a plain Redis, and says how each set-up is adopted.
- * docs/reference/adoption-rules.md has the same rows.
+ * docs/adoption.md has the same rows.
  */
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { ServerInPod } from "../pod/password-source.ts";

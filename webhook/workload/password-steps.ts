@@ -1,5 +1,5 @@
 /**
- * Lets a running group gain or lose its password only step by step (docs/design/passwords.md). Pods whose password is
+ * Lets a running group gain or lose its password only step by step (docs/design/security.md). Pods whose password is
  * optional work beside both other kinds, which cannot work beside each other. Pure.
  */
 import { ADVICE } from "../../model/advice/catalogue.ts";

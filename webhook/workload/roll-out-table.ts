@@ -1,6 +1,6 @@
 /**
  * The rows that choose `spec.replicas` and the roll-out strategy of a workload. In each table the first row that matches
- * applies. docs/reference/adoption-rules.md prints both tables.
+ * applies. docs/adoption.md prints both tables.
  *
  * The rows keep a roll-out from costing data. Old and new pods either use one folder, and then must not run together. Or a
  * new pod must copy the data, and then an old pod must stay until it has.

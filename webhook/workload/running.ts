@@ -60,7 +60,9 @@ function protocol(old: WorkloadFacts, after: PodTemplate): string[] {
 function masterName(before: PodTemplate, after: PodTemplate): string[] {
   const isSame = before.annotations[ANNOTATION.masterName] === after.annotations[ANNOTATION.masterName];
   if (isSame || !isSameGroup(before, after)) return [];
-  return [`${ANNOTATION.masterName}: sentinels with the old and the new name cannot elect a master, ${NEEDS_STOP} docs/clients`];
+  return [
+    `${ANNOTATION.masterName}: sentinels with the old and the new name cannot elect a master, ${NEEDS_STOP} docs/clients.md`,
+  ];
 }
 
 export const isSameGroup = (before: PodTemplate, after: PodTemplate): boolean =>

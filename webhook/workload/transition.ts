@@ -46,7 +46,7 @@ export interface WorkloadChange {
   readonly movesData: boolean;
   /** what the webhook has read about the shared volume's claims; undefined: nothing */
   readonly claims: Pool | undefined;
-  /** the claims that a Deployment's pods get instead of the shared volume (docs/design/claims.md); undefined: they get none */
+  /** the claims that a Deployment's pods get instead of the shared volume (docs/design/data.md); undefined: they get none */
   readonly pool: Pool | undefined;
   /** each pod of a StatefulSet but the first gets a claim instead of the shared volume */
   readonly hasOrdinalClaims: boolean;

@@ -23,7 +23,7 @@ export interface Grant extends Rule {
   readonly account: string;
   /**
    * Whether the rule applies only in namespaces that have a Redis group. The ServiceAccount binds the role in those
-   * namespaces at runtime (docs/design/isolation.md).
+   * namespaces at runtime (docs/design/security.md).
    */
   readonly withGroups?: boolean;
   readonly namespace: string | undefined;

@@ -1,4 +1,4 @@
-/** Creates and enlarges the claims that pods get instead of the one volume of their template (docs/design/claims.md). */
+/** Creates and enlarges the claims that pods get instead of the one volume of their template (docs/design/data.md). */
 import type { Kube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { PersistentVolumeClaim, Pod } from "../../../kube/types.ts";

@@ -1,4 +1,4 @@
-/** Makes the further Services of a group select the same pod as its master Service (docs/design/objects.md). Pure. */
+/** Makes the further Services of a group select the same pod as its master Service (docs/design/kubernetes.md). Pure. */
 import type { Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { LABEL, MARK } from "../../../model/names.ts";

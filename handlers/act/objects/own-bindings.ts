@@ -1,5 +1,5 @@
 /**
- * Lets the handlers grant themselves a role in a namespace when a group first needs it (docs/design/isolation.md). An
+ * Lets the handlers grant themselves a role in a namespace when a group first needs it (docs/design/security.md). An
  * admission policy refuses the RoleBinding in a namespace without a group.
  */
 import { setTimeout as sleep } from "node:timers/promises";

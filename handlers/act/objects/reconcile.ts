@@ -1,5 +1,5 @@
 /**
- * Brings the objects that a group owns to their desired state (docs/design/objects.md). Each round says which changes are needed.
+ * Brings the objects that a group owns to their desired state (docs/design/kubernetes.md). Each round says which changes are needed.
  * They are written in the background, so that no round waits for them.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Computes the patches that undo another program's changes to the group's Services. Harmless changes stay (docs/design/objects.md):
+ * Computes the patches that undo another program's changes to the group's Services. Harmless changes stay (docs/design/kubernetes.md):
  * extra ports, labels, annotations, and any type except ExternalName. The policy `route` repairs the selector of the
  * master Service. The code is pure.
  */

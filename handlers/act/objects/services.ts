@@ -1,4 +1,4 @@
-/** Makes sure that a group has its Services: creates missing ones, and finds the master Service (docs/design/objects.md). */
+/** Makes sure that a group has its Services: creates missing ones, and finds the master Service (docs/design/kubernetes.md). */
 
 import { isUnavailable } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";

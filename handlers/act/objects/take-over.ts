@@ -1,4 +1,4 @@
-/** Makes an existing Service the master Service of a group (docs/design/objects.md). */
+/** Makes an existing Service the master Service of a group (docs/design/kubernetes.md). */
 import type { Kube } from "../../../kube/client.ts";
 import { isConflict, isDenied, isNotFound } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";

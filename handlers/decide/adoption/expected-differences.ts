@@ -1,6 +1,6 @@
 /**
  * The differences between two servers' settings that are no loss: those that redis-ha makes, and the new defaults of a
- * newer server. A setting that is not named here counts as the user's. docs/what-changes.md lists the same settings,
+ * newer server. A setting that is not named here counts as the user's. docs/settings.md lists the same settings,
  * and test/boot/what-changes.test.ts compares both with real servers. Pure.
  */
 

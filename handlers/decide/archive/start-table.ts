@@ -1,4 +1,4 @@
-/** Which data a group without a master starts with. docs/reference/recovery-rules.md shows this table, and each row is a scenario. */
+/** Which data a group without a master starts with. docs/recovery.md shows this table, and each row is a scenario. */
 
 /**
  * The best that the pods have.

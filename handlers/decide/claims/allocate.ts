@@ -1,5 +1,5 @@
 /**
- * Decides which claims the waiting pods of a pool get. docs/design/claims.md walks through an example. Pure.
+ * Decides which claims the waiting pods of a pool get. docs/design/data.md walks through an example. Pure.
  *
  * The volumes of a pod cannot change. So a pod that names the wrong claim is evicted, and the webhook gives its
  * replacement the claim that is on offer.

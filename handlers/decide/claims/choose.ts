@@ -1,4 +1,4 @@
-/** Chooses the best claims of a pool for the pods that wait, by ordered criteria (docs/design/claims.md). Pure. */
+/** Chooses the best claims of a pool for the pods that wait, by ordered criteria (docs/design/data.md). Pure. */
 
 import { MAX_CLAIMS } from "../../../model/volumes/pool.ts";
 import type { NodeFact } from "../../../model/workloads/nodes.ts";

@@ -1,5 +1,5 @@
 /**
- * Says what the loss of a node means for the disks of a pool (docs/design/claims.md). The times are kept in the pool's
+ * Says what the loss of a node means for the disks of a pool (docs/design/data.md). The times are kept in the pool's
  * record, so that a new leader does not wait again. Pure.
  */
 

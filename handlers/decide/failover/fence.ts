@@ -64,7 +64,7 @@ function majorityAllows(facts: GroupFacts, confirmed: Address): boolean {
 
 /**
  * Pauses the old master, whose new writes would be lost. Does not demote it yet, because Sentinel may abort the
- * failover (docs/design/hand-over.md).
+ * failover (docs/design/switchover.md).
  */
 function pauseReplaced(old: MemberFact, elected: MemberFact): Step {
   const message = `Sentinel has promoted ${nameOf(elected)}. redis-ha pauses the writes of ${nameOf(old)} until the sentinels name the new master`;

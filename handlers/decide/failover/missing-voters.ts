@@ -1,4 +1,4 @@
-/** Decides what a failover does when too few sentinels can vote (docs/design/voters.md). Pure. */
+/** Decides what a failover does when too few sentinels can vote (docs/design/failover.md). Pure. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";

@@ -1,5 +1,5 @@
 /**
- * Handles the servers that their guards keep out of elections (docs/design/elections.md): which of them a failover may
+ * Handles the servers that their guards keep out of elections (docs/design/failover.md): which of them a failover may
  * still promote, and when a master that has resigned becomes the master again.
  */
 

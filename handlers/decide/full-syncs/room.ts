@@ -1,4 +1,4 @@
-/** Says whether a server has the memory for a full sync (docs/design/copies.md). Pure. */
+/** Says whether a server has the memory for a full sync (docs/design/data.md). Pure. */
 import type { SourceHistory } from "../../../model/servers/full-syncs.ts";
 import { MIB } from "../../../model/text/amounts.ts";
 import { COPIES } from "../../../model/timing.ts";

@@ -1,4 +1,4 @@
-/** Aborts a full sync that is about to fill its sender's memory, and times the next try (docs/design/copies.md). Pure. */
+/** Aborts a full sync that is about to fill its sender's memory, and times the next try (docs/design/data.md). Pure. */
 
 import type { GroupFacts } from "../../../model/facts.ts";
 import { sameAddress } from "../../../model/members.ts";

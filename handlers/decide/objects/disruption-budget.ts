@@ -1,4 +1,4 @@
-/** Decides which PodDisruptionBudgets a group needs, and builds their specs (docs/design/objects.md). Has no side effects. */
+/** Decides which PodDisruptionBudgets a group needs, and builds their specs (docs/design/kubernetes.md). Has no side effects. */
 
 import type { ServiceFact } from "../../../model/facts.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";

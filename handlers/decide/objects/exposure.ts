@@ -1,5 +1,5 @@
 /**
- * Sets the type of the master Service, so that clients outside the cluster can connect (annotation `expose`, docs/design/objects.md).
+ * Sets the type of the master Service, so that clients outside the cluster can connect (annotation `expose`, docs/design/kubernetes.md).
  * Changes only the type, the externalTrafficPolicy and the annotation `MARK.exposed`. Pure.
  */
 import type { ServiceFact } from "../../../model/facts.ts";

@@ -1,5 +1,5 @@
 /**
- * Allows the group's own traffic where the user's NetworkPolicies isolate its pods (docs/design/objects.md). The first policy
+ * Allows the group's own traffic where the user's NetworkPolicies isolate its pods (docs/design/kubernetes.md). The first policy
  * that selects a pod denies everything else, so these policies select only pods that are isolated already. Pure.
  */
 

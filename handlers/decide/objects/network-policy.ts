@@ -1,5 +1,5 @@
 /**
- * The NetworkPolicy of a group (docs/design/objects.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
+ * The NetworkPolicy of a group (docs/design/kubernetes.md). Pure. Redis and Sentinel are open only to the group's pods, redis-ha and the
  * clients that the annotation `network-policy` allows. The guard's port is open only to the group's pods, and the
  * archiver's only to redis-ha. A second port for TLS and a mesh's tunnel count as ports of Redis.
  * The policy does not change access to other TCP and UDP ports.
@@ -83,7 +83,7 @@ function otherPorts(groupPorts: readonly number[]): Port[] {
 
 /**
  * The NetworkPolicy peers that admit the shared handlers and the separate handlers of `namespace`. The handlers of
- * other namespaces are excluded, because another tenant could trick them into connecting to this group (docs/design/isolation.md).
+ * other namespaces are excluded, because another tenant could trick them into connecting to this group (docs/design/security.md).
  * @param system the namespace of redis-ha
  */
 export function handlersPeers(system: string, namespace: string): object[] {

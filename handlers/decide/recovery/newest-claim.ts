@@ -1,4 +1,4 @@
-/** Keeps an old claim of a pool from winning over a newer one (docs/design/claims.md). Pure. */
+/** Keeps an old claim of a pool from winning over a newer one (docs/design/data.md). Pure. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, PoolFact } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
  * Recognizes keys that a person has put on a volume while the group was stopped. No offset and no file time says how they
- * relate to the data of the other volumes (docs/design/recovery.md, "Data that was put back"). Pure.
+ * relate to the data of the other volumes (docs/design/data.md, "Data that was put back"). Pure.
  */
 import type { GroupFacts } from "../../../model/facts.ts";
 import { hasReplid, lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";

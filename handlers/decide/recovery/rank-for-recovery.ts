@@ -1,4 +1,4 @@
-/** Finds which of several restarted servers has the freshest data (docs/design/recovery.md). Pure. */
+/** Finds which of several restarted servers has the freshest data (docs/design/data.md). Pure. */
 import type { GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp } from "../../../model/members.ts";
 import { plural } from "../../../model/text/plural.ts";
@@ -57,7 +57,7 @@ export const continues = (a: RedisMember, b: RedisMember): boolean => isAheadOf(
 
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
- * (docs/design/recovery.md).
+ * (docs/design/data.md).
  */
 export function hasUnloadedFiles({ redis }: RedisMember): boolean {
   // Ignore a master. Also ignore a replica that has synced since its start: it may have copied an empty master.
@@ -111,7 +111,7 @@ export const unloadedFilesMessage = (pod: string): string =>
   `pod ${pod} has a data file with keys that its server did not load: see the log of its redis container, then restart the pod`;
 
 /**
- * Sorts the servers, freshest data first (docs/design/recovery.md). `grade` lists the criteria in order; a higher value is better. The
+ * Sorts the servers, freshest data first (docs/design/data.md). `grade` lists the criteria in order; a higher value is better. The
  * first criterion that differs decides. If none differs, the pod name decides.
  */
 export function rankForRecovery(servers: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {

@@ -1,6 +1,6 @@
 /**
  * Recovers a group in which all servers were down and no election can choose a master. Promotes the server with the
- * freshest data, or waits and reports what is missing (law 5 in docs/principles.md).
+ * freshest data, or waits and reports what is missing (law 5 in docs/architecture.md).
  */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";

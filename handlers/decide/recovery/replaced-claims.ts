@@ -1,6 +1,6 @@
 /**
  * Recognizes a claim that was deleted and created again, as a restore from a volume snapshot does. Its keys are the
- * user's, and no recovery may overwrite them without asking (docs/design/recovery.md).
+ * user's, and no recovery may overwrite them without asking (docs/design/data.md).
  */
 import type { ClaimFact, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { couldChooseForMs, ownRedis, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";

@@ -37,7 +37,7 @@ export const attach: Policy = ({ facts, found, memory }): Step => {
   const skip: Step = { actions: [], memory: { unlistedSince: undefined } };
   if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return skip;
   if (found.member.pod.orphan || mayBeCutOff(facts, found.address)) return skip;
-  // During a possible failover, skip replicas that may follow a newly promoted master (docs/design/partitions.md).
+  // During a possible failover, skip replicas that may follow a newly promoted master (docs/design/failover.md).
   const actions: Action[] = redisUp(facts)
     .filter(({ member, redis }) => redis.role === "replica" && !sameAddress(redis.master, found.address) && !member.pod.orphan)
     .filter((replica) => !mayFollowNewerMaster(facts, replica))
@@ -50,7 +50,7 @@ export const attach: Policy = ({ facts, found, memory }): Step => {
 /**
  * Whether a recent partition may separate the master from the majority of the sentinels. If so, the master must get no
  * new replica. With that replica, the master would meet min-replicas-to-write and accept writes again. A failover on
- * the other side of the partition would discard those writes (docs/design/partitions.md).
+ * the other side of the partition would discard those writes (docs/design/failover.md).
  */
 function mayBeCutOff(facts: GroupFacts, master: Address): boolean {
   const sentinels = livingSentinels(facts).map(({ sentinel }) => ({ sentinel, apartMs: apartForMs(sentinel, master) }));
@@ -127,7 +127,7 @@ function staysReplica(member: MemberFact, master: RedisMember): boolean {
 const follows = (redis: RedisUp, master: RedisMember): boolean =>
   redis.role === "replica" && sameAddress(redis.master, addressOf(master.member)) && !redis.loading;
 
-/** The next value of min-replicas-to-write (docs/design/partitions.md). The value rises only when enough replicas are in sync. */
+/** The next value of min-replicas-to-write (docs/design/failover.md). The value rises only when enough replicas are in sync. */
 function nextMinReplicas(
   facts: GroupFacts,
   master: RedisMember,

@@ -1,5 +1,5 @@
 /**
- * Lets the master take writes while one slow command blocks its replicas (docs/design/partitions.md).
+ * Lets the master take writes while one slow command blocks its replicas (docs/design/failover.md).
  *
  * min-replicas-max-lag stops a master that may be replaced. While all sentinels reach it, none will replace it for
  * `down-after`. So each round sets the limit a little above the replicas' present silence. That is a lease: the silence

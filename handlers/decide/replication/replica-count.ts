@@ -1,6 +1,6 @@
 /**
  * Counts the replicas that have the master's data. Redis itself also counts those that still load it, so its own check of
- * min-replicas-to-write can pass although no write has a copy (docs/design/data-state.md).
+ * min-replicas-to-write can pass although no write has a copy (docs/design/data.md).
  */
 
 import type { GroupFacts, ReplicaSeen } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
  * Lets the master take writes while its replicas copy. min-replicas-to-write stops a master that may have been replaced,
- * so the master needs no more replicas than there are servers that could be elected (docs/design/elections.md).
+ * so the master needs no more replicas than there are servers that could be elected (docs/design/failover.md).
  */
 
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
@@ -39,7 +39,7 @@ export function neededReplicas(facts: GroupFacts, master: RedisMember, strict: n
 
 /**
  * Lowers `needed` if the master lacks replicas only because their Redis does not start. A replica proves that its pod is on
- * the master's side of any partition. For such a pod its sentinel proves that (docs/design/voters.md).
+ * the master's side of any partition. For such a pod its sentinel proves that (docs/design/failover.md).
  * @param bySize the number that the size of the group asks for
  */
 export function withoutBrokenReplicas(facts: GroupFacts, master: RedisMember, needed: number, bySize: number): number {

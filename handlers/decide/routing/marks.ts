@@ -49,7 +49,7 @@ export const marks: Policy = (context): Step => {
   const { facts, found } = context;
   if (found.kind !== "confirmed" || !facts.leading) return NOTHING;
   // The new master's label changes the EndpointSlices of the replicas' Service. If kube-proxy saw that change first, it
-  // would apply the master Service's change a second later (docs/design/routing.md).
+  // would apply the master Service's change a second later (docs/design/switchover.md).
   if (found.member.pod.roleLabel === "replica" && awaitsEndpoints(context)) return NOTHING;
   // An evicted pod stays until somebody deletes it, and a selector of the role would still find it.
   const actions: Action[] = facts.members
@@ -63,7 +63,7 @@ export const marks: Policy = (context): Step => {
     const newSync = synced === undefined || synced === member.pod.inSync ? undefined : synced;
     const isNewReplica = role === "replica" && (member.pod.roleLabel === undefined || member.pod.inSync !== true);
     // Do not update a new replica's pod just before a hand-over. The update would change EndpointSlices and make
-    // kube-proxy sync. kube-proxy rate-limits its syncs, so the switch to the new master would be 1 s late (docs/design/routing.md).
+    // kube-proxy sync. kube-proxy rate-limits its syncs, so the switch to the new master would be 1 s late (docs/design/switchover.md).
     if (isNewReplica && waitsForProxies(context)) continue;
     if (newRole !== undefined || newSync !== undefined)
       actions.push({ kind: "mark-pod", pod: member.pod, role: newRole, inSync: newSync });

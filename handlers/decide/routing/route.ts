@@ -1,5 +1,5 @@
 /**
- * Points the master Service at the confirmed master, before any other policy acts (law 4 in docs/principles.md).
+ * Points the master Service at the confirmed master, before any other policy acts (law 4 in docs/architecture.md).
  * Sentinel's `+switch-master` event does not move the Service directly. It only starts a round (handlers/group/loop.ts).
  * This policy plans the move, and `writeRoute` (act/route-service.ts) patches the selector and the master record.
  */
@@ -17,7 +17,7 @@ import { whyNotRouted } from "../rules/master-selector.ts";
 
 /**
  * If another program keeps overwriting the selector, redis-ha writes it this many times without delay. Further repairs
- * are rate-limited (docs/design/objects.md).
+ * are rate-limited (docs/design/kubernetes.md).
  */
 const AT_ONCE = 3;
 

@@ -1,6 +1,6 @@
 /**
  * Disconnects the clients that are at a replica by mistake, so that they resolve their name and connect again. Many libraries do
- * that only when their connection closes, and some cause no error there: a replica accepts PUBLISH (docs/design/routing.md).
+ * that only when their connection closes, and some cause no error there: a replica accepts PUBLISH (docs/design/switchover.md).
  */
 import { headlessNames } from "../../../model/adoption/services.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
  * A planned change of master holds the old master: its writes wait without a time limit, and it does not check
- * min-replicas-to-write (docs/design/hand-over.md). The setting that turns the check off also shows the hold to every later leader.
+ * min-replicas-to-write (docs/design/switchover.md). The setting that turns the check off also shows the hold to every later leader.
  */
 import type { Address, Monitored, RedisUp } from "../../../model/facts.ts";
 import { sameAddress } from "../../../model/members.ts";

@@ -1,4 +1,4 @@
-/** Decides which pods of lost nodes no longer belong to their group (docs/design/partitions.md). Pure. */
+/** Decides which pods of lost nodes no longer belong to their group (docs/design/failover.md). Pure. */
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { missedAnswer, ownRedis } from "../../../model/members.ts";
 

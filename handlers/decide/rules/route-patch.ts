@@ -47,7 +47,7 @@ export function routePatch(facts: Facts, service: ServiceFact, change: ChangeOfM
     ...(service.requests.promote === pod.name ? { [REQUEST.promote]: null } : {}),
     ...(ends === undefined ? {} : { [MARK.restoration]: JSON.stringify(ends), [REQUEST.promote]: null }),
   };
-  // Send clients to a new master even before its pod is Ready (law 4 in docs/principles.md). A Service that was
+  // Send clients to a new master even before its pod is Ready (law 4 in docs/architecture.md). A Service that was
   // taken over from a user may not have publishNotReadyAddresses yet.
   const spec = {
     selector: selectorPatch(facts.group.cluster, pod.instance, service.selector, ownKeys(service, pod)),

@@ -19,7 +19,7 @@ export function wantedSettings(facts: GroupFacts): SentinelSettings {
 /**
  * The quorum for a sentinel that already watches the master. The default falls only as that sentinel forgets its peers.
  * Until then it needs their majority for an election anyway, and they or their replacements vote for anyone who asks. A lower
- * quorum would only let it replace a master that they still reach (docs/design/voters.md).
+ * quorum would only let it replace a master that they still reach (docs/design/failover.md).
  */
 export function quorumFor(facts: GroupFacts, has: Monitored, wanted: SentinelSettings): number {
   if (facts.settings.quorum !== undefined) return wanted.quorum;

@@ -1,4 +1,4 @@
-/** The settings that redis-ha changes on a server that sends full syncs (docs/design/copies.md). Pure. */
+/** The settings that redis-ha changes on a server that sends full syncs (docs/design/data.md). Pure. */
 
 import type { RedisUp } from "../../../model/facts.ts";
 import type { Settings, Tuned, Tuning } from "../../../model/servers/full-syncs.ts";

@@ -1,4 +1,4 @@
-/** The annotation MARK.tuning: the settings for full syncs that redis-ha has changed (docs/design/copies.md). Pure. */
+/** The annotation MARK.tuning: the settings for full syncs that redis-ha has changed (docs/design/data.md). Pure. */
 import type { Tuned, Tuning } from "../../../model/servers/full-syncs.ts";
 
 /** How many servers' changes the record keeps for each setting. An adoption changes two at the same time. */

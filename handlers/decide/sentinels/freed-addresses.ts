@@ -1,6 +1,6 @@
 /**
  * Makes the sentinels forget each server's address that no pod of the group has any more. Sentinel would turn the next
- * Redis at that address into a replica, 8 s after its start (docs/design/addresses.md). Pure.
+ * Redis at that address into a replica, 8 s after its start (docs/design/failover.md). Pure.
  */
 
 import type { GroupFacts, MemberFact, PeerSeen, RedisUp } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
  * Writes off a pod that is being deleted on a lost node. Kubernetes keeps such a pod until the node returns, and its dead
- * vote would count in every election (docs/design/partitions.md).
+ * vote would count in every election (docs/design/failover.md).
  */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";

@@ -1,5 +1,5 @@
 /**
- * Decides when a new sentinel must not watch the master yet (docs/design/partitions.md). A sentinel that starts during a partition can
+ * Decides when a new sentinel must not watch the master yet (docs/design/failover.md). A sentinel that starts during a partition can
  * make the side without the master a majority. The election there would discard all writes since the partition began.
  * `may_vote` in docker/boot/sentinel leaves the doubtful cases to these functions. Pure.
  */

@@ -217,7 +217,7 @@ export function watchAll(facts: GroupFacts, master: Address): Action[] {
 }
 
 /**
- * Returns the group's old names in Sentinel, left over from a change of `master-name` (docs/design/passwords.md). They must be removed:
+ * Returns the group's old names in Sentinel, left over from a change of `master-name` (docs/design/security.md). They must be removed:
  * Sentinel holds a separate election for each name, and could promote a second master.
  */
 function otherNames({ members }: GroupFacts, others: SentinelUp["others"] = []): string[] {

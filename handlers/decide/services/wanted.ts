@@ -1,4 +1,4 @@
-/** Decides which of the user's Services follow the master (docs/reference/adoption-rules.md#services). */
+/** Decides which of the user's Services follow the master (docs/adoption.md#which-service-leads-to-the-master). */
 import { isForWriting, type ServiceCandidate, type UserService } from "../../../model/adoption/services.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";

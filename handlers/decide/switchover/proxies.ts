@@ -1,5 +1,5 @@
 /**
- * Delays a planned change of master until kube-proxy is idle (docs/design/routing.md). kube-proxy rate-limits its syncs, so a busy
+ * Delays a planned change of master until kube-proxy is idle (docs/design/switchover.md). kube-proxy rate-limits its syncs, so a busy
  * kube-proxy would route clients to the new master late. These functions are pure.
  */
 import type { PodFact } from "../../../model/facts.ts";

@@ -1,6 +1,6 @@
 /**
  * Holds a planned change of master back until a dry run has shown that its Service can move. The old master serves meanwhile,
- * and a change without its Service would end the writes (docs/design/refused-writes.md). Pure.
+ * and a change without its Service would end the writes (docs/design/switchover.md). Pure.
  */
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";

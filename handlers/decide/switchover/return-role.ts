@@ -1,6 +1,6 @@
 /**
  * If the master Service cannot move to the master, the role moves to the pod that the Service selects. After a crash that pod
- * is soon a replica in sync (docs/design/refused-writes.md). Pure.
+ * is soon a replica in sync (docs/design/switchover.md). Pure.
  */
 import type { RedisMember } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";

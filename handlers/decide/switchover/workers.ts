@@ -1,6 +1,6 @@
 /**
  * Puts one round for job workers before a planned change of master. Celery takes a job with BRPOP, and records it with
- * a second write. A pause between the two loses the job (docs/design/hand-over.md).
+ * a second write. A pause between the two loses the job (docs/design/switchover.md).
  */
 import type { Address, RedisUp } from "../../../model/facts.ts";
 import type { WantedChange } from "../../../model/memory.ts";

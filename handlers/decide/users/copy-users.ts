@@ -1,4 +1,4 @@
-/** Gives each server the users that are in force in its group (judge-user.ts, docs/design/passwords.md). */
+/** Gives each server the users that are in force in its group (judge-user.ts, docs/design/security.md). */
 
 import type { GroupFacts } from "../../../model/facts.ts";
 import type { Action, Notice } from "../../../model/plan.ts";

@@ -1,6 +1,6 @@
 /**
  * Decides which rules one user has in a group. It compares what was declared before, what the pods declare now, and what
- * was seen to change at run time. docs/reference/user-rules.md has the table of this function. Pure.
+ * was seen to change at run time. docs/password.md has the table of this function. Pure.
  */
 import {
   areAlike,

@@ -1,5 +1,5 @@
 /**
- * Decides which ACL users each Redis and Sentinel of a group needs (docs/design/passwords.md). A roll-out can mix pods that have
+ * Decides which ACL users each Redis and Sentinel of a group needs (docs/design/security.md). A roll-out can mix pods that have
  * separate users (`redis-ha.io/users`) with pods that share the user `default`. Every server then accepts both kinds of
  * login, with all rights. The code is pure.
  */

@@ -1,4 +1,4 @@
-/** Accompanies a group that gains or loses its password (docs/design/passwords.md). Pure. */
+/** Accompanies a group that gains or loses its password (docs/design/security.md). Pure. */
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { hasOptionalPassword } from "../../../model/advice/password-steps.ts";
 import type { GroupFacts, PodFact } from "../../../model/facts.ts";

@@ -1,5 +1,5 @@
 /**
- * Decides the next steps of a password change in a running group, without side effects (docs/design/passwords.md). The steps depend
+ * Decides the next steps of a password change in a running group, without side effects (docs/design/security.md). The steps depend
  * only on the current state of the servers, so the handlers can restart at any point. All passwords are given as
  * SHA-256 hashes, as `ACL GETUSER` shows them.
  */

@@ -1,4 +1,4 @@
-/** Reports clients whose logins the servers refuse (docs/design/passwords.md). Pure. */
+/** Reports clients whose logins the servers refuse (docs/design/security.md). Pure. */
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { hasOptionalPassword } from "../../../model/advice/password-steps.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";

@@ -1,5 +1,5 @@
 /**
- * Gives all servers and sentinels the ACL users that the group needs (docs/design/passwords.md), and removes these users when no pod
+ * Gives all servers and sentinels the ACL users that the group needs (docs/design/security.md), and removes these users when no pod
  * has `redis-ha.io/users: separate` any more. Does nothing for a group that never had this annotation.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Reports servers outside the group that follow one of its pods. Either their owner has set that up, or a sentinel has found
- * them at the former address of a pod (docs/design/addresses.md). Undoes nothing, because those servers are not the group's.
+ * them at the former address of a pod (docs/design/failover.md). Undoes nothing, because those servers are not the group's.
  */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";

@@ -1,6 +1,6 @@
 /**
  * Sends the patches of a failover as server-side dry runs, which pass authorization and all admission steps, and store nothing.
- * So a refusal is known before a master fails (docs/design/refused-writes.md).
+ * So a refusal is known before a master fails (docs/design/switchover.md).
  */
 import { isNotFound, KubeError } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";

@@ -70,7 +70,7 @@ function ifAbsent(error: unknown): undefined {
   if (!isNotFound(error) && !lacksRight(error)) throw error;
 }
 
-/** The last master, if no pod has its volume. A pool hands that volume out itself (docs/design/claims.md). */
+/** The last master, if no pod has its volume. A pool hands that volume out itself (docs/design/data.md). */
 function masterWithoutPod({ masterService, members, pool }: GroupFacts): MasterRecord | undefined {
   const record = masterService?.record;
   if (record?.volume === undefined || pool !== undefined || members.length === 0) return undefined;

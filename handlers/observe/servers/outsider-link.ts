@@ -1,4 +1,4 @@
-/** The connection to a plain Redis, of which redis-ha does not know whether it speaks TLS (docs/design/tls.md). */
+/** The connection to a plain Redis, of which redis-ha does not know whether it speaks TLS (docs/design/security.md). */
 import type { Link } from "../../redis/link.ts";
 
 export class OutsiderLink {

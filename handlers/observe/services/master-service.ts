@@ -1,5 +1,5 @@
 /**
- * Finds which Service is, or may become, the master Service of a group (docs/design/objects.md). These functions have no side
+ * Finds which Service is, or may become, the master Service of a group (docs/design/kubernetes.md). These functions have no side
  * effects. redis-ha never writes to the Service of another group or application.
  */
 import type { Service } from "../../../kube/types.ts";

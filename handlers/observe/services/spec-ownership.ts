@@ -1,5 +1,5 @@
 /**
- * Gives up the ownership of the spec of a user's Service (docs/design/objects.md). A patch makes redis-ha the field manager of the
+ * Gives up the ownership of the spec of a user's Service (docs/design/kubernetes.md). A patch makes redis-ha the field manager of the
  * selector, and server-side apply, as in Helm 4, refuses to write a field of another manager.
  */
 import type { Kube } from "../../../kube/client.ts";

@@ -1,5 +1,5 @@
 /**
- * Predicts when kube-proxy can apply a change without delay (docs/design/routing.md). Pure. After each sync, kube-proxy waits for
+ * Predicts when kube-proxy can apply a change without delay (docs/design/switchover.md). Pure. After each sync, kube-proxy waits for
  * minSyncPeriod (1 s), and defers changes to the next sync (BoundedFrequencyRunner). A change of any non-headless
  * EndpointSlice causes a sync. A change of a Service's selector or annotations alone does not.
  */

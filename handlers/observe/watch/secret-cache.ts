@@ -1,4 +1,4 @@
-/** Caches Secrets for `--watch-secrets` (docs/design/handlers.md). A watch of their metadata shows when a cached Secret is stale. */
+/** Caches Secrets for `--watch-secrets` (docs/design/kubernetes.md). A watch of their metadata shows when a cached Secret is stale. */
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import type { ObjectWatch } from "../../../kube/watch.ts";

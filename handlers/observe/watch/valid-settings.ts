@@ -1,5 +1,5 @@
 /**
- * Keeps invalid settings from taking effect (docs/design/admission.md). The webhook cannot refuse an invalid annotation that is set on
+ * Keeps invalid settings from taking effect (docs/design/kubernetes.md). The webhook cannot refuse an invalid annotation that is set on
  * a running pod. Pure.
  */
 import type { PodFact } from "../../../model/facts.ts";

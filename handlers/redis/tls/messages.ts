@@ -1,4 +1,4 @@
-/** The messages between the handlers and their TLS process (docs/design/tls.md). Each message is one line of JSON in a pipe. */
+/** The messages between the handlers and their TLS process (docs/design/security.md). Each message is one line of JSON in a pipe. */
 import type { Readable } from "node:stream";
 import type { InspectedCertificate } from "../../../certs/group-certificate.ts";
 

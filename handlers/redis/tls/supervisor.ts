@@ -1,6 +1,6 @@
 /**
  * Starts the TLS process on demand. That child process holds the TLS connections of the handlers. If a namespace makes
- * the process fail, the supervisor suspends TLS for that namespace (docs/design/tls.md).
+ * the process fail, the supervisor suspends TLS for that namespace (docs/design/security.md).
  */
 import { steadyNow } from "../../../model/clock.ts";
 import { ConnectQueue } from "../../limits/connect-queue.ts";

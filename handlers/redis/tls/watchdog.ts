@@ -1,4 +1,4 @@
-/** Decides when the TLS process must be killed, and which namespace is to blame (docs/design/tls.md). */
+/** Decides when the TLS process must be killed, and which namespace is to blame (docs/design/security.md). */
 import type { Report } from "./messages.ts";
 import type { TlsUsage } from "./usage.ts";
 

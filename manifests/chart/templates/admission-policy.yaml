@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Refuses a change that takes a workload with several Redis pods out of its group: each pod would become a separate
-# master (docs/design/admission.md). The API server evaluates the policy itself, so it also works while redis-ha is down.
+# master (docs/design/kubernetes.md). The API server evaluates the policy itself, so it also works while redis-ha is down.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Runs the admission webhook. A separate Deployment, redis-ha-handlers, manages the groups, so that a fault in one
-# Deployment does not stop the other (docs/design/admission.md).
+# Deployment does not stop the other (docs/design/kubernetes.md).
 apiVersion: apps/v1
 kind: Deployment
 {{- $port := (.Values.webhook).port | default 8443 | int }}
@@ -133,7 +133,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             # These settings keep the memory below the limit. In a benchmark without them, large AdmissionReviews raised
-            # the memory use to 310 MiB permanently (docs/design/webhook-limits.md).
+            # the memory use to 310 MiB permanently (docs/design/security.md).
             - name: NODE_OPTIONS
               value: --expose-gc --max-semi-space-size=4 --max-old-space-size=160
             - name: MALLOC_ARENA_MAX
@@ -152,7 +152,7 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/design/handlers.md).
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/design/kubernetes.md).
             timeoutSeconds: 10
             failureThreshold: 12
           readinessProbe:
@@ -188,7 +188,7 @@ spec:
               app.kubernetes.io/component: server
           matchLabelKeys: [pod-template-hash]
       # Spread over zones with anti-affinity, not with a second topology spread constraint. In a cluster without zones,
-      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/design/objects.md).
+      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/design/kubernetes.md).
       affinity:
         {{- with .Values.affinity }}
         {{- toYaml . | nindent 8 }}

@@ -126,7 +126,7 @@ spec:
               path: /healthz
               port: admin
             periodSeconds: 10
-            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/design/handlers.md).
+            # Restart only after two minutes of failures: on a busy node a restart would only add work (docs/design/kubernetes.md).
             timeoutSeconds: 10
             failureThreshold: 12
           readinessProbe:
@@ -162,7 +162,7 @@ spec:
               app.kubernetes.io/component: handlers
           matchLabelKeys: [pod-template-hash]
       # Spread over zones with anti-affinity, not with a second topology spread constraint. In a cluster without zones,
-      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/design/objects.md).
+      # a zone constraint would make the scheduler ignore the hostname constraint too (docs/design/kubernetes.md).
       affinity:
         {{- with .Values.affinity }}
         {{- toYaml . | nindent 8 }}

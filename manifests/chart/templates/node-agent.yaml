@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 {{- if (.Values.nodeAgent).enabled }}
-# Ends the connections to lost pods of groups, on each node (docs/node-agent.md). docs/security.md explains its privileges.
+# Ends the connections to lost pods of groups, on each node (docs/install.md#the-node-agent). docs/security.md explains its privileges.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

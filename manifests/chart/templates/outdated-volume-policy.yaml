@@ -1,7 +1,7 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # Refuses a Deployment that is created again without its annotations, if it would start on a volume that the group has left
 # behind. Its clients would get old data. The binding passes each PVC that redis-ha has made in the namespace, whose annotation
-# redis-ha.io/pool says which PVCs have the newest data (docs/design/claims.md). Other namespaces have nothing to evaluate.
+# redis-ha.io/pool says which PVCs have the newest data (docs/design/data.md). Other namespaces have nothing to evaluate.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,6 +1,6 @@
 {{- /* Made by `npm run manifests` from manifests/base; values go to the places that scripts/manifests/chart.ts names. */}}
 # This role allows reading passwords and certificates. It is installed without a binding: the handlers bind it in each
-# namespace with a group. With `--only-named-secrets` the role has no rules (docs/design/isolation.md).
+# namespace with a group. With `--only-named-secrets` the role has no rules (docs/design/security.md).
 # `auth: container` reads a redis.conf, and patches the copy of its password; handlers-policy.yaml allows no other patch.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

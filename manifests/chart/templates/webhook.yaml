@@ -153,7 +153,7 @@ webhooks:
     timeoutSeconds: 5
 
   # Restores the selector of a group's master Service if another program, such as Helm, changes the selector
-  # (docs/design/objects.md).
+  # (docs/design/kubernetes.md).
   - name: services.redis-ha.io
     admissionReviewVersions: [v1]
     clientConfig:

@@ -1,4 +1,4 @@
-# Adds the node agent to an overlay (docs/node-agent.md).
+# Adds the node agent to an overlay (docs/install.md#the-node-agent).
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

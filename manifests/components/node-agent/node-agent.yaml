@@ -1,4 +1,4 @@
-# Ends the connections to lost pods of groups, on each node (docs/node-agent.md). docs/security.md explains its privileges.
+# Ends the connections to lost pods of groups, on each node (docs/install.md#the-node-agent). docs/security.md explains its privileges.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

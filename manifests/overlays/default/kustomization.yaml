@@ -1,6 +1,6 @@
 # The default installation: kubectl apply -k manifests/overlays/default
 # registry.invalid is a placeholder. Either load the images into your nodes under this name, or copy this file
-# and write your own image names into `images` and into the patch (docs/images.md).
+# and write your own image names into `images` and into the patch (docs/install.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

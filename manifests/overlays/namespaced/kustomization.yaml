@@ -1,5 +1,5 @@
 # Installs redis-ha for one namespace. Copy this folder, replace `team-a`, and write the caBundle (valid 10 years)
-# by hand (docs/webhook.md, "In one namespace, with Roles only"). Only the webhook configuration and admission policies
+# by hand (docs/install.md, "In one namespace, with Roles only"). Only the webhook configuration and admission policies
 # are cluster-wide. redis-ha gets no ClusterRole, so it cannot update the caBundle or see that a node is cordoned.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -10,11 +10,11 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets]
     verbs: [get]
-  # The pods of a StatefulSet share a host name if its headless Service follows the master (docs/design/objects.md).
+  # The pods of a StatefulSet share a host name if its headless Service follows the master (docs/design/kubernetes.md).
   - apiGroups: [""]
     resources: [services]
     verbs: [get]
-  # The webhook gives a pod of a Deployment the claim that the handlers offer (docs/design/claims.md).
+  # The webhook gives a pod of a Deployment the claim that the handlers offer (docs/design/data.md).
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list]

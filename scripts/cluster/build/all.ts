@@ -60,7 +60,7 @@ export async function buildBinaries(version: string): Promise<Binaries> {
   return await withRuntime(version, async () => await kubernetesPrograms(version));
 }
 
-/** Compiles Kubernetes without optimization. It builds faster, but runs slower (docs/design/build.md). */
+/** Compiles Kubernetes without optimization. It builds faster, but runs slower (docs/design/kubernetes.md). */
 export async function quickBinaries(version: string): Promise<Binaries> {
   return await withRuntime(version, async () => await buildKubernetes(version, "quick"));
 }

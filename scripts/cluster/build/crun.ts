@@ -1,4 +1,4 @@
-/** crun replaces runc in the cluster tests, because it needs a third of the CPU time (docs/design/build.md). */
+/** crun replaces runc in the cluster tests, because it needs a third of the CPU time (docs/design/kubernetes.md). */
 import { machine } from "node:os";
 import { basename, join } from "node:path";
 import { CACHE } from "../paths.ts";

@@ -21,7 +21,7 @@ const QUICK = {
   env: { GOMAXPROCS: "1", GOGC: "" },
 };
 
-/** Tests and benchmarks use `optimized`. The demo uses `quick` when it must compile Kubernetes itself (docs/design/build.md). */
+/** Tests and benchmarks use `optimized`. The demo uses `quick` when it must compile Kubernetes itself (docs/design/kubernetes.md). */
 const BUILDS = {
   optimized: { name: "kubernetes", time: "7 to 16 minutes", download: ["mod", "tidy"], options: {} },
   quick: {

@@ -1,4 +1,4 @@
-/** Downloads the official releases of a cluster's programs, and verifies their published checksums (docs/design/build.md). */
+/** Downloads the official releases of a cluster's programs, and verifies their published checksums (docs/design/kubernetes.md). */
 import { chmodSync, mkdirSync, renameSync } from "node:fs";
 import { basename, join } from "node:path";
 import { sha256 } from "../images/archive.ts";

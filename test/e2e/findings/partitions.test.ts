@@ -23,7 +23,7 @@ async function startProtected(space: Space): Promise<Group> {
 
 /**
  * Starts the partition: cuts the handlers off from the replicas' Redis servers, but not from their sentinels. redis-ha
- * never lowers min-replicas-to-write while these sentinels are unreachable (docs/design/partitions.md). The test could then not detect a
+ * never lowers min-replicas-to-write while these sentinels are unreachable (docs/design/failover.md). The test could then not detect a
  * wrong decision to lower it.
  */
 async function hideReplicas(group: Group): Promise<void> {

@@ -1,4 +1,4 @@
-/** The test files run side by side, each in a cluster that no other file uses at that time (docs/design/build.md). */
+/** The test files run side by side, each in a cluster that no other file uses at that time (docs/design/kubernetes.md). */
 import { env } from "node:process";
 import { inject } from "vitest";
 

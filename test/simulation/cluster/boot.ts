@@ -55,7 +55,7 @@ const isPlaceholder = (ip: string): boolean => ip === PLACEHOLDER.host;
 
 /**
  * Models server.sh: returns the address from which a starting server replicates. A server never starts as a master (law
- * 1 of docs/principles.md). If no master confirms its role, the result is a placeholder address, at which nothing
+ * 1 of docs/architecture.md). If no master confirms its role, the result is a placeholder address, at which nothing
  * answers.
  */
 export async function chooseMaster(pod: Pod): Promise<{ ip: string; port: number }> {

@@ -120,7 +120,7 @@ export class Following {
     if (master === undefined || this.#state !== "connect" || server.loading) return;
     this.#state = "connecting";
     this.#heardAt = server.proc.world.now;
-    // A replica that has no master yet points to a loopback address, which never replies (docs/design/recovery.md). So stay in the
+    // A replica that has no master yet points to a loopback address, which never replies (docs/design/data.md). So stay in the
     // state "connecting".
     const isLocal = master.ip.startsWith("127.");
     if (isLocal && master.port !== ARCHIVER_PORT) return;

@@ -1,4 +1,4 @@
-/** The name of a group in Sentinel comes from its pods (docs/design/passwords.md). */
+/** The name of a group in Sentinel comes from its pods (docs/design/security.md). */
 import { expect, test } from "vitest";
 import { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
 import type { PodFact } from "../../../model/facts.ts";

@@ -1,5 +1,5 @@
 /**
- * Tests the rules that limit the webhook to certain namespaces (docs/design/isolation.md). test/e2e/chosen-namespaces.test.ts tests
+ * Tests the rules that limit the webhook to certain namespaces (docs/design/security.md). test/e2e/chosen-namespaces.test.ts tests
  * these rules with a real API server.
  */
 import { globSync, readFileSync } from "node:fs";

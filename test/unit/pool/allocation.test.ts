@@ -1,4 +1,4 @@
-/** The rules of a pool of claims (docs/design/claims.md), against a stand-in for the cluster. */
+/** The rules of a pool of claims (docs/design/data.md), against a stand-in for the cluster. */
 import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /**
  * The TLS process: the only part of the handlers that passes a tenant's certificates, keys and TLS records to OpenSSL
- * (docs/design/tls.md). It listens on no port. It reads requests from stdin, and ends when stdin is closed.
+ * (docs/design/security.md). It listens on no port. It reads requests from stdin, and ends when stdin is closed.
  */
 import type { ConnectionOptions } from "node:tls";
 import { memoryOfPem } from "../../../../certs/checks/costs.ts";

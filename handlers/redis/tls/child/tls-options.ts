@@ -1,6 +1,6 @@
 /**
  * Builds the TLS options for verifying a server. The handlers connect by IP address, but certificates contain Service
- * names. So the hostname check uses the name of the group's master Service (docs/design/tls.md). The chain is checked as usual.
+ * names. So the hostname check uses the name of the group's master Service (docs/design/security.md). The chain is checked as usual.
  * Only connections with `onlyFingerprint` (messages.ts) ignore a failed check.
  */
 import { constants } from "node:crypto";
