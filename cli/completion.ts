@@ -14,9 +14,6 @@ const GROUP_ARGUMENT = "group";
 
 export function completionCommand(): Command {
   return new Command("completion")
-    .description(
-      "print a completion script, as in: source <(redis-ha completion bash); for kubectl, save it as the program kubectl_complete-redis_ha in your PATH",
-    )
     .addArgument(new Argument("<shell>").choices([...SHELLS]))
     .action((shell: Shell, _flags: object, command: Command) =>
       runCommand(async () => {

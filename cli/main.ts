@@ -16,11 +16,7 @@ async function main(): Promise<void> {
     return;
   }
   if (process.argv[2] === TLS_ARGUMENT) return (await import("../handlers/redis/tls/child/main.ts")).serveTls();
-  const { runProgram } = await import("./program.ts");
-  const commands = ["serve", "archiver", "node-agent"].includes(process.argv[2] ?? "")
-    ? []
-    : (await import("./user-commands.ts")).userCommands();
-  await runProgram(commands, process.argv.slice(2));
+  await (await import("./program.ts")).runProgram(process.argv.slice(2));
 }
 
 main().catch((error: unknown) => {

@@ -1,26 +1,29 @@
 /** Builds the `redis-ha` command line from its subcommands. */
 
 import { Command } from "commander";
-import { archiverCommand } from "./archiver/archiver-command.ts";
+import { COMMANDS } from "./commands.ts";
 import { commandFirst, globalOptions } from "./global-flags.ts";
 import { adviceForUnknown, withKubectlHabits } from "./kubectl-habits.ts";
-import { nodeAgentCommand } from "./node-agent/node-agent-command.ts";
-import { serveCommand } from "./serve/serve-command.ts";
 import { VERSION } from "./version.ts";
 
 /** The name in the help, also when the program runs as the kubectl plugin `kubectl-redis_ha`. */
 export const NAME = "redis-ha";
 
-export function createProgram(commands: readonly Command[]): Command {
+/** @param isNeeded which commands to load. The others only have their line in the help */
+export async function createProgram(isNeeded: (name: string) => boolean = () => true): Promise<Command> {
   const program = new Command(NAME)
     .description("Annotate a plain Deployment of Redis or Valkey, and it becomes a highly available group.")
     .version(VERSION, "-v, --version", "print the version")
+    .configureHelp({ subcommandTerm: (command) => command.name() })
     .addHelpText("after", globalHelp)
     .commandsGroup("Other:")
+    .helpCommand(true)
     .showHelpAfterError("(see redis-ha --help)");
-  for (const command of [...commands, serveCommand()]) program.addCommand(withKubectlHabits(command));
-  program.addCommand(archiverCommand(), { hidden: true });
-  program.addCommand(nodeAgentCommand(), { hidden: true });
+  for (const { name, heading, description, load } of COMMANDS) {
+    const command = (isNeeded(name) ? await load() : new Command(name)).description(description);
+    if (heading !== undefined && isNeeded(name)) withKubectlHabits(command);
+    program.addCommand(command.helpGroup(`${heading}:`), { hidden: heading === undefined });
+  }
   return program;
 }
 
@@ -33,8 +36,9 @@ function globalHelp(): string {
 }
 
 /** @param args the words after the program's name */
-export async function runProgram(commands: readonly Command[], args: readonly string[]): Promise<void> {
-  const program = createProgram(commands);
+export async function runProgram(args: readonly string[]): Promise<void> {
+  // A completion script has the flags of all commands.
+  const program = await createProgram((name) => args.includes(name) || args.includes("completion"));
   const words = commandFirst(program, args);
   const [name = ""] = words;
   const advice = adviceForUnknown(name);

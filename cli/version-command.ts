@@ -40,7 +40,6 @@ export function versionCommand(): Command {
   return withCluster(new Command("version"))
     .addOption(namespaceOption().hideHelp())
     .addOption(allNamespacesOption().hideHelp())
-    .description("print the version of this program and, on standard error, the versions that run in the cluster")
     .option("--client", "do not contact the cluster")
     .option("--json", "print all versions as JSON")
     .action((flags: Flags) => runCommand(() => showVersions(flags)));

@@ -29,7 +29,6 @@ interface Flags extends TargetFlags, OutputFlags {
 
 export function archiveCommand(): Command {
   return withTarget(new Command("archive").argument("<group>", GROUP_OR_URL))
-    .description(`show the restorable periods, gaps and size of an archive; exit code ${EXIT.broken} if it is damaged`)
     .option("--verify", "read every object, and check its checksum and its place in the chain; fails if nothing is restorable")
     .option("--accept-loss", "verify, and give up the damaged and missing objects; deletes nothing")
     .option("--from", "the archive that a clone or a standby comes from (default if it has none of its own)")

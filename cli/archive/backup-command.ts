@@ -40,7 +40,6 @@ export function backupCommand(): Command {
       .argument("<group>", GROUP_OR_URL)
       .argument("<file>", "RDB file to write; NAME.gz is gzipped, and - is standard output"),
   )
-    .description("copy the data of a group, or of an archive, to an RDB file")
     .option("--to <time>", `the data as it was then, from the archive: ${TIME_FORMS}`)
     .option("--kept [pod]", "the data in the files that a former master has kept (default: the newest)")
     .option("--server <program>", "with a URL: the local server that loads it (default: redis-server or valkey-server on PATH)")

@@ -1,6 +1,6 @@
 /** Reads keys from the server of a temporary pod, through a port-forward. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Redis, type RedisOptions } from "ioredis";
+import type { Redis, RedisOptions } from "ioredis";
 import { lacksRight } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
@@ -88,6 +88,7 @@ const RETRY_MS = 100;
 
 /** @throws Error if the pod's server has ended */
 export async function untilLoaded({ kube }: Target, place: Place, signal: AbortSignal): Promise<Redis> {
+  const { Redis } = await import("ioredis");
   for (; ; await sleep(RETRY_MS, undefined, { signal })) {
     const stream = await kube.tunnel({ ...place, port: REDIS_PORT });
     let failure: unknown;

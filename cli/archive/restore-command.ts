@@ -36,7 +36,6 @@ interface Flags extends TargetFlags, AskingFlags {
 
 export function restoreCommand(): Command {
   return withTarget(new Command("restore").argument("<group>", GROUP_FORMS).argument("[file]", "the same as --file"))
-    .description("bring back some keys, or all data, from an earlier time or an RDB file; shows what will happen and asks")
     .option("--to <time>", `from the archive: ${TIME_FORMS}`)
     .option("--file <file>", "from an RDB file, also gzipped, or - for standard input; needs no archive")
     .option(

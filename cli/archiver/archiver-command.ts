@@ -9,7 +9,7 @@ function milliseconds(text: string): number {
 }
 
 export function archiverCommand(): Command {
-  const command = new Command("archiver").description("the archiver of a Redis pod, and what other commands run in it");
+  const command = new Command("archiver");
   const task = (name: keyof typeof TASKS, description: string): Command =>
     command
       .command(name)

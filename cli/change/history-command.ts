@@ -24,7 +24,6 @@ interface Flags extends TargetFlags {
 
 export function historyCommand(): Command {
   return withTarget(new Command("history").argument("<group>", GROUP_FORMS))
-    .description("show the known changes of master, the newest first")
     .option("--steps", "also show the steps of each change, with their times")
     .option("--json", "print JSON")
     .action((group: string, flags: Flags) => runCommand(() => onCluster(flags, (target) => history(target, group, flags))));

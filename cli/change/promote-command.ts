@@ -23,7 +23,6 @@ export function promoteCommand(): Command {
   return withTarget(
     new Command("promote").argument("<group>", GROUP_FORMS).argument("[pod]", "pod that becomes master of a halted group"),
   )
-    .description("end an import or a standby, or choose the master of a halted group; shows what would be lost and asks")
     .option("-y, --yes", "do not ask")
     .option("--dry-run", "only show what would be lost")
     .option("--timeout <seconds>", "how long to wait", wholeNumber, 60)

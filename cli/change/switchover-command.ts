@@ -21,7 +21,6 @@ interface Flags extends TargetFlags, AskingFlags {
 
 export function switchoverCommand(): Command {
   return withTarget(new Command("switchover").argument("<group>", GROUP_FORMS))
-    .description("move the master role to a replica without losing a write")
     .option("--to <pod>", "replica that becomes master (default: the best one)")
     .option("-y, --yes", "do not ask")
     .option("--dry-run", "only show the plan")

@@ -15,7 +15,6 @@ interface Flags extends TargetFlags {
 
 export function dashboardCommand(): Command {
   return withCluster(new Command("dashboard"))
-    .description("open the status page of all groups in the browser, until ^C")
     .option(
       "-n, --namespace <name>",
       "if namespaces have separate handlers: the namespace to show (default: that of the context)",

@@ -18,9 +18,6 @@ interface Flags extends TargetFlags {
 
 export function doctorCommand(): Command {
   return withTarget(new Command("doctor").argument("[group]", `check only this group: ${GROUP_FORMS}`), true)
-    .description(
-      "check the installation and the groups, also against the checklist for production; exit code 0: none, 1: warnings, 2: broken, 3: could not check",
-    )
     .option("--before-install", "check whether the cluster can run redis-ha, and show its objects and rights")
     .option("--verbose", "also each check that has passed, and the optional hints")
     .option("--json", "print JSON")

@@ -32,7 +32,6 @@ export function explainCommand(): Command {
       "YAML files or their folders (- is standard input), pods, groups, or workloads such as deploy/NAME",
     ),
   )
-    .description("say whether the Redis of a file would become a group and what would change, or what a running pod has got")
     .option("--verbose", "also each part that the webhook adds to a pod, and why")
     .option("--diff", "also the difference, line by line")
     .option("--settings", "also every setting with its value or default");

@@ -24,7 +24,6 @@ export function offlineContext(namespace: string, flags: InjectFlags): InjectCon
 
 export function injectCommand(): Command {
   const command = new Command("inject")
-    .description("write the annotations into YAML and check them as the webhook would; prints the new YAML")
     .argument("<file...>", "- is standard input")
     .option("--cluster <name>", "the group's name: written into the pod template")
     .option("--set <key=value>", "another setting, as down-after=5s; may be repeated", collect, [])
@@ -46,7 +45,6 @@ export function injectCommand(): Command {
 
 export function uninjectCommand(): Command {
   return new Command("uninject")
-    .description("remove from YAML all that redis-ha added, annotations too; prints the new YAML")
     .argument("<file...>", "- is standard input")
     .action((files: string[]) => runCommand(async () => write(await Promise.all(files.map(readSource)), uninjectText)));
 }

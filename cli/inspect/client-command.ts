@@ -21,7 +21,6 @@ export function clientCommand(): Command {
       .argument("<group>", GROUP_FORMS)
       .argument("[args...]", "a Redis command, or after -- any options of the client"),
   )
-    .description("open redis-cli or valkey-cli on the master, logged in; ends with the client's exit code")
     .option("--pod <pod>", "use this pod of the group instead of the master")
     .action((group: string, args: string[], flags: Flags) =>
       runCommand(() =>

@@ -23,7 +23,6 @@ interface Flags extends TargetFlags {
 
 export function logsCommand(): Command {
   return withTarget(new Command("logs").argument("<group>", GROUP_FORMS))
-    .description("show the logs of a group's containers and the handlers' lines about it, in the order of time")
     .option("-f, --follow", "keep showing new lines, also of new pods, until ^C")
     .addOption(sinceOption())
     .option("--tail <lines>", "only this many of the last lines", wholeNumber)

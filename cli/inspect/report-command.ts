@@ -23,9 +23,6 @@ export function reportCommand(): Command {
       .argument("<group>", GROUP_FORMS)
       .argument("[file]", "file to write; - is standard output (default: redis-ha-report-NAMESPACE-GROUP-TIME.json)"),
   )
-    .description(
-      "write a group's status, objects, Events and logs to one file for a bug report, without passwords, keys or values",
-    )
     .addOption(sinceOption())
     .option("-y, --yes", "overwrite the file without asking")
     .option("--json", "print the result as JSON")

@@ -18,7 +18,6 @@ export function imagesCommand(): Command {
   const command = new Command("images").addOption(namespaceOption().hideHelp()).addOption(allNamespacesOption().hideHelp());
   for (const option of sharedOptions()) command.addOption(option);
   return withCluster(command)
-    .description("print or run the commands that build the two images of redis-ha and install them")
     .addOption(
       new Option("--run", "run the commands; without --registry, load the images into a local cluster").conflicts("json"),
     )

@@ -54,7 +54,6 @@ const RETRY_MS: Readonly<Record<WebhookCall["result"], number>> = { reached: 0, 
 
 export function installCommand(): Command {
   const command = withCluster(new Command("install"))
-    .description("install redis-ha into the cluster, or bring it to this version")
     .option("--image <image>", "image of redis-ha in your registry (default: as installed)")
     .option("--boot-image <image>", "image of the injected init container in your registry (default: as installed)")
     .option("--exporter-image <image>", "image of redis_exporter in your registry; '' for the public one (default: as installed)")

@@ -27,7 +27,6 @@ const EVERY_MS = 300;
 
 export function uninstallCommand(): Command {
   return withCluster(new Command("uninstall"))
-    .description("remove redis-ha from the cluster; every Redis keeps running; lists what stays")
     .option("-y, --yes", "do not ask")
     .action((flags: Flags) =>
       runCommand(async () => {

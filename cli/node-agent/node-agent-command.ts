@@ -6,7 +6,6 @@ import { wholeNumber } from "../whole-number.ts";
 
 export function nodeAgentCommand(): Command {
   return new Command("node-agent")
-    .description("end this node's connections to lost pods of groups; redis-ha install --node-agent runs it on each node")
     .requiredOption("--node <name>", "the name of this node")
     .option("--address <ip>", "the address of the readiness probe and the metrics", "127.0.0.1")
     .option("--port <port>", "their port", wholeNumber, NODE_AGENT.port)

@@ -32,7 +32,6 @@ interface Row extends GroupName {
 
 export function restartCommand(): Command {
   return withTarget(new Command("restart").argument("[group]", GROUP_FORMS), true)
-    .description("replace the pods of groups without losing a write, one group at a time")
     .addOption(new Option("--all", "all groups of the namespace"))
     .option("--outdated", "only workloads with pods of another version of redis-ha than the installed one")
     .option("--created-before <time>", "only workloads with pods from before this time, such as 2030-01-31T12:00:00Z", timeOf)

@@ -16,7 +16,6 @@ export const WEBHOOK_PORT = 8443;
 
 export function serveCommand(): Command {
   const command = new Command("serve")
-    .description("run the webhook and the handlers, in the cluster (with flags: only one of them)")
     .option("--no-webhook", "do not answer admission requests")
     .option("--no-handlers", "do not manage groups")
     .addOption(

@@ -22,7 +22,6 @@ const CLEAR = "\u001b[H\u001b[2J";
 
 export function statusCommand(): Command {
   return withTarget(new Command("status").argument("[group]", GROUP_FORMS), true)
-    .description("show whether groups take writes, their warnings with what to do, the master and the pods")
     .option("-w, --watch", "update every second until ^C")
     .option("--verbose", "also the version, sentinels, guards and last change of master of each group")
     .option("--json", "print JSON")

@@ -6,7 +6,6 @@ import { exampleLines } from "../../cli/examples.ts";
 import { EXIT, EXIT_MEANING } from "../../cli/exit.ts";
 import { globalOptions } from "../../cli/global-flags.ts";
 import { createProgram } from "../../cli/program.ts";
-import { userCommands } from "../../cli/user-commands.ts";
 import { registerGroupMetrics } from "../../handlers/status/group-metrics.ts";
 import { levelOf, REASON, ROUTINE } from "../../model/reasons.ts";
 import { registerAgentMetrics } from "../../node-agent/metrics.ts";
@@ -25,9 +24,9 @@ const page = (title: string, ...blocks: string[]): string =>
 /** A flag of this many commands is listed once, and not under each of them. */
 const SHARED_BY = 3;
 const hasRow = (rows: readonly string[][], row: string[]): boolean => rows.some((one) => one.join() === row.join());
+const program = await createProgram();
 
 function commands(): string {
-  const program = createProgram(userCommands());
   const help = program.createHelp();
   const rowOf = (option: Option): string[] => [code(option.flags), prose(help.optionDescription(option))];
   const shared = globalOptions().map(rowOf);

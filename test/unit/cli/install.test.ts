@@ -9,7 +9,6 @@ import { asYaml, manifests, pathOf } from "../../../cli/install/manifests.ts";
 import { consequences } from "../../../cli/install/uninstall-command.ts";
 import { createProgram } from "../../../cli/program.ts";
 import type { PrintedGroup } from "../../../cli/status/printed.ts";
-import { userCommands } from "../../../cli/user-commands.ts";
 import { installObjects } from "../../../scripts/manifests/base.ts";
 
 describe("the manifests of this version", () => {
@@ -71,8 +70,8 @@ test("the message before the removal does not warn about a group that is a plain
   expect(mixed).not.toContain("shop/old: Services");
 });
 
-describe("completion", () => {
-  const program = createProgram(userCommands());
+describe("completion", async () => {
+  const program = await createProgram();
 
   test.each(SHELLS)("the completion for %s contains every command", (shell) => {
     const script = completionScript(shell, program);

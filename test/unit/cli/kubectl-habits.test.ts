@@ -1,26 +1,25 @@
-import type { Command, OptionValues } from "commander";
+import type { Command } from "commander";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { EXAMPLES } from "../../../cli/examples.ts";
 import { resolveGroup } from "../../../cli/group-argument.ts";
 import { adviceForUnknown } from "../../../cli/kubectl-habits.ts";
 import { createProgram } from "../../../cli/program.ts";
 import type { Target } from "../../../cli/target.ts";
-import { userCommands } from "../../../cli/user-commands.ts";
 import { runningParts } from "../../../cli/version-command.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { KubeObject, Pod } from "../../../kube/types.ts";
 import { ANNOTATION, HANDLERS_LABELS, LABEL, OWN_LABELS } from "../../../model/names.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 
-function visibleCommands(): Command[] {
-  const program = createProgram(userCommands());
+async function visibleCommands() {
+  const program = await createProgram();
   return program.commands.filter((command) => program.createHelp().visibleCommands(program).includes(command));
 }
 
 /** Parses a command line as the program does, but runs nothing. */
-function parsed(line: string): { args: string[]; flags: OptionValues } {
+async function parsed(line: string) {
   const [name, ...words] = line.split(" ");
-  const command = visibleCommands().find((one) => one.name() === name);
+  const command = (await visibleCommands()).find((one) => one.name() === name);
   if (command === undefined) throw new Error(`there is no command ${name}`);
   command
     .exitOverride()
@@ -36,38 +35,38 @@ function helpOf(command: Command): string {
   return text;
 }
 
-test.each(visibleCommands().map((command) => [command.name(), command] as const))(
+test.each((await visibleCommands()).map((command) => [command.name(), command] as const))(
   "the help of %s has examples that the command accepts, and its own flags first",
-  (name, command) => {
+  async (name, command) => {
     const help = helpOf(command);
     expect(help).toMatch(new RegExp(`Examples:\\n  # .+\\n  redis-ha ${name}\\b`));
-    for (const [, line] of EXAMPLES[name] ?? []) parsed(line.replace(/^redis-ha | [|>].*/g, ""));
+    for (const [, line] of EXAMPLES[name] ?? []) await parsed(line.replace(/^redis-ha | [|>].*/g, ""));
     if (help.includes("--as-group")) expect(help.indexOf("--help")).toBeLessThan(help.indexOf("Global options:"));
   },
 );
 
-test.each(["-o json", "-ojson", "-o=json", "--output json", "--output=json"])("%s is --json", (flag) => {
+test.each(["-o json", "-ojson", "-o=json", "--output json", "--output=json"])("%s is --json", async (flag) => {
   for (const command of ["status", "doctor", "history cache", "switchover cache", "logs cache", "version"])
-    expect(parsed(`${command} ${flag}`).flags.json).toBe(true);
+    expect((await parsed(`${command} ${flag}`)).flags.json).toBe(true);
 });
 
-test("another output format is refused, and the message names the one that exists", () => {
-  expect(() => parsed("status -o yaml")).toThrow("the only format is json");
+test("another output format is refused, and the message names the one that exists", async () => {
+  await expect(parsed("status -o yaml")).rejects.toThrow("the only format is json");
 });
 
-test("cli passes a command on, also with negative numbers, and after -- the client's own options", () => {
-  expect(parsed("cli cache lrange jobs 0 -1").args).toEqual(["cache", "lrange", "jobs", "0", "-1"]);
-  expect(parsed("cli cache -n shop -- -n 2 dbsize")).toMatchObject({
+test("cli passes a command on, also with negative numbers, and after -- the client's own options", async () => {
+  expect((await parsed("cli cache lrange jobs 0 -1")).args).toEqual(["cache", "lrange", "jobs", "0", "-1"]);
+  expect(await parsed("cli cache -n shop -- -n 2 dbsize")).toMatchObject({
     args: ["cache", "-n", "2", "dbsize"],
     flags: { namespace: "shop" },
   });
 });
 
-test("a command of a similar tool leads to ours, and hides none of ours", () => {
+test("a command of a similar tool leads to ours, and hides none of ours", async () => {
   expect(adviceForUnknown("failover")).toContain("redis-ha switchover");
   expect(adviceForUnknown("check")).toContain("redis-ha doctor");
   expect(adviceForUnknown("hibernate")).toContain("--replicas=0");
-  expect(visibleCommands().filter((command) => adviceForUnknown(command.name()) !== undefined)).toEqual([]);
+  expect((await visibleCommands()).filter((command) => adviceForUnknown(command.name()) !== undefined)).toEqual([]);
 });
 
 describe("the argument that names a group", () => {

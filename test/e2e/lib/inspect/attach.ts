@@ -39,7 +39,7 @@ socket.addEventListener("message", ({ data }) => {
   else asked?.resolve(message.result);
   if (message.method === "Debugger.paused") stdout.write("reached\n");
   const { url = "", scriptId } = message.params ?? {};
-  if (message.method === "Debugger.scriptParsed" && url.endsWith("/redis-ha.cjs") && scriptId !== undefined)
+  if (message.method === "Debugger.scriptParsed" && url.startsWith("redis-ha/") && scriptId !== undefined)
     void arm(scriptId, url);
 });
 await new Promise((resolve) => socket.addEventListener("open", resolve));
@@ -58,7 +58,8 @@ function ask(method: string, params: object = {}): Promise<Message["result"]> {
 async function arm(scriptId: string, url: string): Promise<void> {
   const source = (await ask("Debugger.getScriptSource", { scriptId }))?.scriptSource ?? "";
   const found = MARK.exec(source);
-  if (found === null) throw new Error("the bundle has no Stopwatch.mark");
+  // Only one part of the bundle has it.
+  if (found === null) return;
   // The bundle is minified, so the breakpoint needs the column of the first statement.
   const before = source.slice(0, found.index + found[0].length).split("\n");
   const lineNumber = before.length - 1;
