@@ -8,8 +8,6 @@ import { TLS_REPLICATION } from "../../model/names.ts";
 import type { CopyAction } from "../../model/plan.ts";
 import { messageOf } from "../../model/text/error.ts";
 import { TRANSFER } from "../../model/timing.ts";
-import type { Link } from "../redis/link.ts";
-import { flatFields } from "../redis/reply-fields.ts";
 import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, type Server } from "./context.ts";
 import { untilEqual } from "./offsets.ts";
 import { makeMaster } from "./promote.ts";
@@ -41,19 +39,13 @@ export async function copy(context: ActContext, action: CopyAction): Promise<Act
     if (member?.settings.tlsSecret !== undefined || plain?.hasTls === true)
       await link.call(["CONFIG", "SET", TLS_REPLICATION, plain?.hasTls === true ? "yes" : "no"]);
     // The file of this copy would stay for ever, and a restart would load it. The boot script does the same for members.
-    if (member === undefined && (await isEmptyCache(plain, link)))
+    if (member === undefined && plain?.redis.state === "up" && !plain.redis.saves && plain.redis.keys === 0)
       await link.call(["CONFIG", "SET", "rdb-del-sync-files", "yes"]);
     await link.call(["REPLICAOF", action.from.ip, String(action.from.port)]);
     return DONE;
   } catch (error) {
     return failed(`${action.to.ip}: ${messageOf(error)}`);
   }
-}
-
-/** Whether a plain Redis never saves, and has loaded no file. Its facts do not include its save points. */
-async function isEmptyCache(plain: OutsiderFact | undefined, link: Link): Promise<boolean> {
-  if (plain?.redis.state !== "up" || plain.redis.saves || plain.redis.keys > 0) return false;
-  return flatFields(await link.call(["CONFIG", "GET", "save"])).get("save") === "";
 }
 
 const outsiderAt = ({ facts }: ActContext, address: Address): OutsiderFact | undefined =>

@@ -95,7 +95,8 @@ testVersions("without a complete copy the halt lasts until a user takes what is 
 
 testVersions("a copy is broken off when writes begin to fill the memory: %s", async (version) => {
   await Workload.run(version, async (workload) => {
-    const plain = await workload.startPlain({ args: [...QUICK, "--rdb-key-save-delay", "10000"] });
+    // A server that never saves would not be asked for a copy with so little room.
+    const plain = await workload.startPlain({ args: [...QUICK, "--save", "3600 1", "--rdb-key-save-delay", "10000"] });
     await fill(plain, 12_000, 3000);
     limitMemory(workload, Number((await plain.info("memory")).used_memory) + 30 * MIB);
     const copy = await workload.startMember();

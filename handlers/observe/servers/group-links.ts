@@ -211,13 +211,14 @@ export class GroupLinks {
         const tlsSecret = this.#tlsSecret;
         connection.choose(tlsSecret === undefined ? undefined : () => this.#openOutsider(pod, listed, tlsSecret));
         const { link, hasTls } = connection;
-        const [info, config, user, ...buffers] = await link.all([
+        const [info, config, save, user, ...buffers] = await link.all([
           ["INFO"],
           ["CONFIG", "GET", "requirepass"],
+          ["CONFIG", "GET", "save"],
           ["ACL", "GETUSER", "default"],
           ...READ_BUFFERS,
         ]);
-        const answer = info instanceof Error ? undefined : parseAndChargeCpu(this.#options.cpu, () => redisFact(info, []));
+        const answer = info instanceof Error ? undefined : parseAndChargeCpu(this.#options.cpu, () => redisFact(info, save));
         const fact = answer && { ...answer, settings: buffersOf(buffers) };
         const redis = link.reserveFacts("redis", sizeOf(fact)) ? fact : undefined;
         outsider.open = flatFields(config).get("requirepass") === "" && !hasPassword(user);
