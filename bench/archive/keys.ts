@@ -11,12 +11,11 @@ import { startStore } from "../../scripts/driver/store.ts";
 import { say } from "../../scripts/driver/wait.ts";
 import { commandLine } from "../../test/e2e/lib/cli.ts";
 import { makeNamespace } from "../../test/e2e/lib/namespace.ts";
+import { forEachKey } from "../keys.ts";
 
 const CLUSTER = "bench-keys";
 const LOST = { few: 100, many: 100_000 } as const;
 const KEYS = 1_000_000;
-/** A longer script would make the master look silent. */
-const KEYS_AT_ONCE = 20_000;
 
 interface Timing {
   readonly what: string;
@@ -35,14 +34,8 @@ export async function measureKeys(rounds: number): Promise<Timing[]> {
     const client = await ClientPod.start(k8s, await makeNamespace(k8s));
     const group = await startInNewNamespace(k8s, client, "keys", quickstartWith(archiveAt("keys")));
     const master = await group.throughService();
-    const forEachKey = async (prefix: string, count: number, call: string): Promise<void> => {
-      for (let from = 0; from < count; from += KEYS_AT_ONCE) {
-        const script = `for i = ${from + 1}, ${Math.min(count, from + KEYS_AT_ONCE)} do local key = '${prefix}:' .. i ${call} end`;
-        await client.commands(master, [["EVAL", script, "0"]], 10_000);
-      }
-    };
     for (const [prefix, count] of Object.entries({ ...LOST, other: KEYS - LOST.few - LOST.many }))
-      await forEachKey(prefix, count, "redis.call('SET', key, redis.sha1hex(key))");
+      await forEachKey(client, master, { prefix, count }, "redis.call('SET', key, redis.sha1hex(key))");
     await untilArchived(group);
     const to = ["--to", new Date().toISOString(), "--yes", "--json", "-n", group.namespace];
     await client.startWriters(master, { writers: 1 });
@@ -59,7 +52,7 @@ export async function measureKeys(rounds: number): Promise<Timing[]> {
     for (let round = 0; round < rounds; round++) {
       await time("backup --to", ["backup", "cache", join(folder, "backup.rdb")]);
       for (const [prefix, count] of Object.entries(LOST)) {
-        await forEachKey(prefix, count, "redis.call('DEL', key)");
+        await forEachKey(client, master, { prefix, count }, "redis.call('DEL', key)");
         const { restored } = await time(`${count} keys`, ["restore", "cache", "--keys", `${prefix}:*`]);
         if (restored !== count) throw new Error(`${restored} of ${count} keys were restored`);
       }

@@ -40,7 +40,7 @@ function load(name) {
     modules.set(name, module);
     const text = String(require("node:zlib").brotliDecompressSync(Buffer.from(parts[name], "base64")));
     const options = { filename: "redis-ha" + name.slice(1) };
-    require("node:vm").compileFunction(text, ["module", "exports", "require", "__filename"], options)(module, module.exports, load, __filename);
+    require("node:vm").compileFunction(text, ["module", "exports", "require", "__filename", "__dirname"], options)(module, module.exports, load, __filename, __dirname);
   }
   return modules.get(name).exports;
 }
