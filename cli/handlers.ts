@@ -102,7 +102,9 @@ export async function readFromPod<T>(cluster: Cluster, pod: string, path: string
 /** Requests /groups from one pod. Drops malformed groups, and groups in namespaces that the pod does not manage. */
 async function askPod(target: Target, pod: Pod): Promise<Answer> {
   try {
-    const answer = readAnswer(await readFromPod(target, pod.metadata?.name ?? "", "/groups"));
+    const { namespace = "", cluster } = target;
+    const query = cluster === undefined ? "" : `?${new URLSearchParams({ namespace, cluster })}`;
+    const answer = readAnswer(await readFromPod(target, pod.metadata?.name ?? "", `/groups${query}`));
     if (!answer.ok) return answer;
     const groups = answer.groups.filter((group) => isWellFormed(group) && manages(pod, group.namespace));
     return { ok: true, groups, mayLackGroups: groups.length < answer.groups.length };

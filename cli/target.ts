@@ -28,6 +28,8 @@ export interface Target {
   readonly kube: Kube;
   /** undefined: all namespaces */
   readonly namespace: string | undefined;
+  /** the only group that is of interest. An answer may still have others */
+  readonly cluster?: string;
   /** the namespace in which redis-ha is installed */
   readonly system: string;
 }

@@ -92,9 +92,9 @@ async function showArchive(target: Target, text: string, flags: Flags): Promise<
     ...(flags.verify ? ["--verify"] : []),
     ...(flags.acceptLoss ? ["--accept-loss"] : []),
   ];
+  const asking = source === "archive" ? askStatus(target, group).catch(() => undefined) : undefined;
   const stored = await askArchiver<ArchiveReport>(target, placeOf(pod, archiver.name), words, "reading the archive");
-  const status =
-    source === "archive" ? await progress("asking the handlers", askStatus(target, group)).catch(() => undefined) : undefined;
+  const status = await progress("asking the handlers", Promise.resolve(asking));
   const report = withIdleTime(stored, status?.archive?.periods?.at(-1));
   printResult(flags, { ...idOf(group), ...report }, renderReport(group.name, report, colorsFor(), Date.now()));
   return exitCode(report);

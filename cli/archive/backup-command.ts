@@ -155,9 +155,12 @@ async function fromArchive(
 ): Promise<Saved> {
   const member = readerOf(group);
   // An impossible time is refused before a pod is made.
-  await askPlan(target, group, member, moment, signal);
-  const settings = await progress(`reading the settings of ${member.name}`, serverArguments(target, member));
-  const template = { ...member, serverPath: await serverPath(target, member) };
+  const [, settings, program] = await Promise.all([
+    askPlan(target, group, member, moment, signal),
+    serverArguments(target, member),
+    serverPath(target, member),
+  ]);
+  const template = { ...member, serverPath: program };
   return await throughPod(target, group, exportPod(group, template, settings, flags.timeout), file, moment, signal);
 }
 

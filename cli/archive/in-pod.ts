@@ -112,7 +112,7 @@ export const askPlan = (target: Target, group: Group, { pod }: Member, moment: M
     signal,
   });
 
-const START = { withinMs: 300_000, everyMs: 500 } as const;
+const START = { withinMs: 300_000, everyMs: 100 } as const;
 /** The kubelet's words for a container that will not start without help. */
 const HOPELESS = /^(ImagePullBackOff|ErrImageNeverPull|InvalidImageName|CreateContainer(Config)?Error)$/;
 

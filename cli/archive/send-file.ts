@@ -11,7 +11,7 @@ import { ARCHIVER_IMAGE_VARIABLE } from "../install/manifests.ts";
 import type { Target } from "../target.ts";
 import { type Member, statusOf, variablesOf } from "./group.ts";
 import { askArchiver, needs, type Place, placeOf, untilRunning } from "./in-pod.ts";
-import { shellIn } from "./pod-shell.ts";
+import { hasBusybox } from "./pod-shell.ts";
 import type { OpenRdb } from "./rdb-file.ts";
 
 /** @param image replaces the installation's image in a new ephemeral container */
@@ -32,7 +32,7 @@ export function archiverIn(pod: Pod): string | undefined {
 
 async function addArchiver(target: Target, { pod, redis }: Member, image: string | undefined): Promise<Place> {
   // An ephemeral container cannot be removed, so first see that the user may use it.
-  await shellIn(target, placeOf(pod, redis.name));
+  await hasBusybox(target, placeOf(pod, redis.name));
   const place = placeOf(pod, `${ARCHIVER.container}-${randomBytes(3).toString("hex")}`);
   const container = ephemeralArchiver(
     pod as JsonObject,

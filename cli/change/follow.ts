@@ -16,7 +16,7 @@ import type { GroupName, Target } from "../target.ts";
  * @throws Problem if the handlers do not answer or have no such group
  */
 export async function askStatus(target: Target, { namespace, cluster }: GroupName, ask = askHandlers): Promise<GroupStatus> {
-  const answer = await ask({ ...target, namespace });
+  const answer = await ask({ ...target, namespace, cluster });
   if (!answer.ok) throw new Problem(`no status from the handlers: ${answer.why}`);
   const found = answer.groups.find((one) => one.namespace === namespace && one.cluster === cluster);
   if (found !== undefined) return found;

@@ -44,8 +44,8 @@ async function history(target: Target, text: string, flags: Flags): Promise<unde
 async function read(target: Target, text: string): Promise<{ found: Change[]; problem: string | undefined }> {
   const group = await resolveGroup(text, target);
   const [answer, objects] = await Promise.all([
-    askHandlers({ ...target, namespace: group.namespace }),
-    groupObjects(target, group.namespace),
+    askHandlers({ ...target, ...group }),
+    groupObjects(target, group.namespace, group.cluster),
   ]);
   const status = answer.ok
     ? answer.groups.find(({ namespace, cluster }) => namespace === group.namespace && cluster === group.cluster)

@@ -5,7 +5,7 @@ import type { Exec, TerminalSize } from "../../kube/exec.ts";
 import { REQUIRE_CLIENT, withBootScripts } from "../archive/boot-scripts.ts";
 import { findGroup, type Group, type Member } from "../archive/group.ts";
 import { needs, placeOf } from "../archive/in-pod.ts";
-import { shellIn } from "../archive/pod-shell.ts";
+import { withShell } from "../archive/pod-shell.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
@@ -61,9 +61,8 @@ async function runClient(target: Target, { name, pod, redis, isMaster }: Member,
 
   const closedOutput = new AbortController();
   stdout.on("error", () => closedOutput.abort());
-  const session: Exec = {
+  const session: Omit<Exec, "command"> = {
     ...place,
-    command: [...(await shellIn(target, place)), ...clientInPod(args)],
     stdin: readsInput ? stdin : undefined,
     stdout: (piece) => new Promise((resolve) => stdout.write(piece, () => resolve())),
     stderr: (piece) => stderr.write(piece),
@@ -72,7 +71,12 @@ async function runClient(target: Target, { name, pod, redis, isMaster }: Member,
   };
   if (isTerminal) stdin.setRawMode(true);
   try {
-    return await target.kube.exec(session).catch(needs("get and create pods/exec", place.namespace));
+    const { code } = await withShell(target, place, session, async (shell) => ({
+      code: await target.kube
+        .exec({ ...session, command: [...shell, ...clientInPod(args)] })
+        .catch(needs("get and create pods/exec", place.namespace)),
+    }));
+    return code;
   } catch (error) {
     // A reader such as `head` has seen enough.
     if (closedOutput.signal.aborted) return EXIT.ok;

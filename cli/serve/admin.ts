@@ -73,11 +73,17 @@ export function createAdmin({ metrics, notReady, page, idleMs = 10_000 }: AdminO
       return groupStatus({ ...view, facts: undefined });
     }
   };
-  const groups = cacheAnswer(async () => {
-    const answer: StatusAnswer = { version: STATUS_VERSION, program: VERSION, groups: page.groups().map(statusOf) };
-    return JSON.stringify(answer);
-  });
-  app.get("/groups", async (_request, reply) => reply.type("application/json; charset=utf-8").send(await groups()));
+  const answerOf = (views: ReturnType<PageSource["groups"]>): string =>
+    JSON.stringify({ version: STATUS_VERSION, program: VERSION, groups: views.map(statusOf) } satisfies StatusAnswer);
+  const groups = cacheAnswer(async () => answerOf(page.groups()));
+  // A caller who names an unknown group gets all, and can then say which ones exist.
+  app.get<{ Querystring: { namespace?: string; cluster?: string } }>(
+    "/groups",
+    async ({ query: { namespace, cluster } }, reply) => {
+      const one = cluster && page.groups().find(({ group }) => group.namespace === namespace && group.cluster === cluster);
+      return reply.type("application/json; charset=utf-8").send(one ? answerOf([one]) : await groups());
+    },
+  );
   const timelines = cacheAnswer(async () =>
     JSON.stringify(page.groups().map((one) => ({ ...one.group, timelines: one.timelines }))),
   );

@@ -7,9 +7,9 @@ import { isJobPod } from "../../model/workloads/job-pods.ts";
 import type { Target } from "../target.ts";
 import type { Objects } from "./from-kubernetes.ts";
 
-/** Lists the pods and Services that belong to any group. If `namespace` is undefined, searches all namespaces. */
-export async function groupObjects(target: Target, namespace: string | undefined): Promise<Objects> {
-  const query = { labelSelector: LABEL.cluster };
+/** Lists the pods and Services that belong to this group, or to any. If `namespace` is undefined, searches all namespaces. */
+export async function groupObjects(target: Target, namespace: string | undefined, cluster?: string): Promise<Objects> {
+  const query = { labelSelector: cluster === undefined ? LABEL.cluster : `${LABEL.cluster}=${cluster}` };
   const [pods, services] = await Promise.all([
     listTrimmed<Pod>(target.kube, PATH.pods(namespace), query, (pod) => !isJobPod(pod)),
     listTrimmed<Service>(target.kube, PATH.services(namespace), query),

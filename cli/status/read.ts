@@ -50,9 +50,13 @@ export function printedGroup(status: GroupStatus, objects: Objects, now: number)
 
 /** @throws Problem if the group does not exist */
 export async function readGroup(target: Target, name: GroupName): Promise<PrintedGroup> {
-  const all = await readStatus({ ...target, namespace: name.namespace });
+  const query = withLabels({ [LABEL.cluster]: name.cluster });
+  const [all, services] = await Promise.all([
+    readStatus({ ...target, ...name }),
+    listTrimmed<Service>(target.kube, PATH.services(name.namespace), query).catch(() => []),
+  ]);
   const found = all.find(({ cluster }) => cluster === name.cluster);
-  if (found !== undefined) return await withOtherServices(target, found).catch(() => found);
+  if (found !== undefined) return withOtherServices(found, services);
   const stopped = await withoutPods(target, name);
   if (stopped !== undefined) return stopped;
   const known = all.map(({ cluster }) => cluster).join(", ");
@@ -63,12 +67,7 @@ export async function readGroup(target: Target, name: GroupName): Promise<Printe
 }
 
 /** Clients of an adopted Redis often use another name than the master Service's, such as that of a headless Service. */
-async function withOtherServices({ kube }: Target, group: PrintedGroup): Promise<PrintedGroup> {
-  const services = await listTrimmed<Service>(
-    kube,
-    PATH.services(group.namespace),
-    withLabels({ [LABEL.cluster]: group.cluster }),
-  );
+function withOtherServices(group: PrintedGroup, services: readonly Service[]): PrintedGroup {
   const selected = new Map(services.map(({ metadata, spec }) => [metadata?.name ?? "", spec?.selector?.[LABEL.instance]]));
   const master = selected.get(group.service);
   if (master === undefined) return group;

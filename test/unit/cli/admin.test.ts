@@ -102,6 +102,15 @@ test("facts that cause an error hide no group", async () => {
   await admin.close();
 });
 
+test("a caller who names a group gets only that one, or all if it is unknown", async () => {
+  const { admin } = await serveAdmin(["b", "c"].map((cluster) => ({ group: { namespace: "a", cluster } })));
+  const names = async (query) =>
+    (await (await fetch(`${admin.listeningOrigin}/groups?${query}`)).json()).groups.map(({ cluster }) => cluster);
+  expect(await names("namespace=a&cluster=c")).toEqual(["c"]);
+  expect(await names("namespace=other&cluster=c")).toEqual(["b", "c"]);
+  await admin.close();
+});
+
 test("of many clients that do not read a large answer, only a few stay connected", async () => {
   const { admin, port } = await serveAdmin([{ group: {}, timelines: "x".repeat(20_000_000) }], 600_000);
   let closed = 0;
