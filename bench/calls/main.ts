@@ -1,8 +1,8 @@
 /** `npm run bench:calls`: times all that users call, each beside the nearest way without redis-ha. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { circumstances, replaceBetween, table } from "../../scripts/markdown.ts";
 import { countOf, readOptions } from "../../scripts/options.ts";
+import { circumstances, replaceBetween, table } from "../../scripts/site/markdown.ts";
 import { Random } from "../../test/simulation/world/random.ts";
 import { withManyGroups } from "./many-groups.ts";
 import { withOneGroup } from "./one-group.ts";

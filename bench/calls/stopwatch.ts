@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { bundle } from "../../scripts/bundle.ts";
+import { bundle } from "../../scripts/bundle/bundle.ts";
 import { chooseKubernetes, kubernetesPrograms } from "../../scripts/cluster/build/all.ts";
 import { run } from "../../scripts/cluster/process.ts";
 import { say } from "../../scripts/driver/wait.ts";

@@ -6,8 +6,8 @@ import { type BuildOptions, build, type Metafile } from "esbuild";
 import { pageInBundle } from "../../handlers/page/build.ts";
 import { type Images, manifestsInBundle } from "../manifests/base.ts";
 import { readOptions } from "../options.ts";
-import { inOneFile } from "./parts.ts";
 import { onlyKubeconfigInBundle } from "./client-node.ts";
+import { inOneFile } from "./parts.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");
 export const DIST = join(ROOT, "dist");
