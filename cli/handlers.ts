@@ -128,12 +128,9 @@ const manages = (pod: Pod, namespace: string): boolean => (managedNamespaceOf(po
 /** A compromised handlers pod can send any text as its version, so print the version only if it has this form. */
 const VERSION_FORM = /^[\w.+-]{1,64}$/;
 
-/**
- * Checks that this program supports the format version of a `/groups` response. Early releases of redis-ha return a
- * plain array, which counts as version 0. Pure.
- */
+/** Checks that this program supports the format version of a `/groups` response. Pure. */
 export function readAnswer(answer: unknown): Answer {
-  const { version = 0, program = "", groups = [] } = (Array.isArray(answer) ? {} : answer) as Partial<StatusAnswer>;
+  const { version = 0, program = "", groups = [] } = answer as Partial<StatusAnswer>;
   if (version === STATUS_VERSION)
     return Array.isArray(groups) ? { ok: true, groups } : { ok: false, why: "their answer is malformed" };
   const other = `the redis-ha in the cluster${VERSION_FORM.test(program) ? ` (${program})` : ""}`;

@@ -20,7 +20,6 @@ import { forgetGroup, type Metrics } from "../report/metrics.ts";
 import type { Reporter } from "../report/report.ts";
 import { watchAbandoned } from "./abandoned-services.ts";
 import { Pools } from "./act/claims/pools.ts";
-import { OldAliases } from "./act/objects/old-aliases.ts";
 import { refusedHandlersNotice } from "./decide/rules/refused-handlers.ts";
 import { FailedCreates } from "./failed-creates.ts";
 import { groupSource, podReader } from "./group/group-source.ts";
@@ -138,7 +137,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
   const { memory, secondaryMemory, pace } = namespaceBudgets;
 
   const restarted = (kind: string) => (cause: string) => metrics.watchRestarts.inc({ kind, cause });
-  let oldAliases: OldAliases | undefined;
   let abandoned: ReturnType<typeof watchAbandoned> | undefined;
   const common = { kube, log, memory, pace, labelSelector: LABEL.cluster };
   const pods = watchObjects<Pod>({
@@ -170,10 +168,7 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     ...common,
     path: PATH.endpointSlices(inNamespace),
     used: usedOfSlice,
-    onEvent: (_, slice) => {
-      wakeOwner(slice)?.endpoints.changed();
-      oldAliases?.lookAt(slice);
-    },
+    onEvent: (_, slice) => wakeOwner(slice)?.endpoints.changed(),
     onRestart: restarted("EndpointSlice"),
   });
   const proxies = watchProxies({
@@ -326,15 +321,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
     pods: () => pods.items().values(),
     budgetsOf: (namespace) => namespaceBudgets.forGroupIn(namespace),
   });
-  oldAliases = new OldAliases({
-    kube,
-    reporter,
-    log,
-    leading,
-    slices: () => slices.items().values(),
-    servicesOf: watches.indexes.servicesOf,
-    podsOf: watches.indexes.podsOf,
-  });
   metrics.handlersRunning.set(1);
 
   const refusal = (): Notice | undefined =>
@@ -360,7 +346,6 @@ export async function startHandlers(options: HandlersOptions, fairLimit?: number
       if (state !== "unknown") states.set(state, (states.get(state) ?? 0) + 1);
     }
     namespaceBudgets.review(withGroups);
-    oldAliases?.lookAtAll();
     metrics.groups.reset();
     for (const [state, count] of states) metrics.groups.set({ state }, count);
   }, 5000);

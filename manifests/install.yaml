@@ -190,12 +190,6 @@ rules:
     verbs:
       - patch
   - apiGroups:
-      - discovery.k8s.io
-    resources:
-      - endpointslices
-    verbs:
-      - delete
-  - apiGroups:
       - ""
     resources:
       - secrets
@@ -1685,43 +1679,6 @@ spec:
       matchExpressions:
         - key: redis-ha.io/instance
           operator: DoesNotExist
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: redis-ha-aliases
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups:
-          - discovery.k8s.io
-        apiVersions:
-          - v1
-        resources:
-          - endpointslices
-        operations:
-          - DELETE
-  matchConditions:
-    - name: is-the-account-of-the-handlers
-      expression: request.userInfo.username == 'system:serviceaccount:redis-ha-system:redis-ha' || request.userInfo.username.startsWith('system:serviceaccount:redis-ha-system:redis-ha-handlers-')
-  validations:
-    - expression: oldObject.metadata.?labels[?'endpointslice.kubernetes.io/managed-by'].orValue('') == 'redis-ha'
-      reason: Forbidden
-      message: The handlers of redis-ha can delete only their own EndpointSlices.
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: redis-ha-aliases
-  labels:
-    app.kubernetes.io/name: redis-ha
-spec:
-  policyName: redis-ha-aliases
-  validationActions:
-    - Deny
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -36,7 +36,6 @@ export const REASON = {
   ServiceRepaired: "ServiceRepaired",
   ServiceUnusable: "ServiceUnusable",
   ServiceHeadless: "ServiceHeadless",
-  AliasDeleted: "AliasDeleted",
   WritesAtReplica: "WritesAtReplica",
   ScriptsMissing: "ScriptsMissing",
   HaltedServiceMissing: "HaltedServiceMissing",

@@ -73,7 +73,7 @@ export interface AgentSeen {
   readonly node: string;
   /** what it cannot do, and what that costs; undefined: it could not be asked */
   readonly limits: readonly string[] | undefined;
-  /** which connections it ends; the agent of an earlier release does not say */
+  /** which connections it ends; absent: it could not be asked */
   readonly works?: string;
 }
 

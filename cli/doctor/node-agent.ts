@@ -25,8 +25,8 @@ export async function readNodeAgent({ kube, system }: Target): Promise<NodeAgent
       return [{ node, limits: [`is not ready. There, ${COST}`] }];
     const path = proxyPath(system, metadata?.name ?? "", "readyz", spec?.containers[0]?.ports?.[0]?.containerPort);
     const answer = await kube
-      .get<{ limits: string[]; works?: string }>(path, POD_ANSWER)
-      .then(({ limits, works }) => ({ limits: limits.map((limit) => short(limit)), ...(works && { works: short(works) }) }))
+      .get<{ limits: string[]; works: string }>(path, POD_ANSWER)
+      .then(({ limits, works }) => ({ limits: limits.map((limit) => short(limit)), works: short(works) }))
       .catch(() => ({ limits: undefined }));
     return [{ node, ...answer }];
   });

@@ -23,7 +23,7 @@ import {
 } from "../../webhook/json.ts";
 import { isOptionalContainer } from "../../webhook/pod/optional-containers.ts";
 import { type Operation, Patch, type Path } from "../../webhook/pod/patch.ts";
-import { EXEC_READINESS, ONCE_FLAG, tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
+import { EXEC_READINESS, ONCE_FLAG, startupProbe, tcpProbes, WAIT_FLAG } from "../../webhook/pod/probes.ts";
 import { END_OF_LOG } from "../../webhook/pod/redis-container.ts";
 import { SCRATCH_LISTS } from "../../webhook/pod/scratch-volumes.ts";
 import { SENTINEL_PROBE_TIMES } from "../../webhook/pod/sentinel-container.ts";
@@ -112,9 +112,7 @@ function container(work: Work, object: JsonObject, index: number, port: number):
   work.items(object, ["env"], (item) => isOurVariable(asString(field(item, "name")) ?? "") && !isUsersPassword(item), path);
   work.items(object, ["volumeMounts"], (item) => VOLUMES.includes(field(item, "name")), path);
   // Remove a TCP probe only if its port, period and thresholds match the webhook's probe. Otherwise the user wrote it.
-  // Releases up to 0.5.0 have added this startup probe.
-  const startupProbe = { tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 };
-  for (const [name, probe] of Object.entries({ startupProbe, ...tcpProbes(port) })) {
+  for (const [name, probe] of Object.entries({ startupProbe: startupProbe(port), ...tcpProbes(port) })) {
     const [program, , ...own] = strings(at(object, name, "exec", "command")) ?? [];
     const injected = name === "readinessProbe" ? [probe, SENTINEL_PROBE] : [probe];
     const alive = program === INJECTED.aliveCommand;

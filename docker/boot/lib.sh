@@ -4,7 +4,6 @@
 #
 # The scripts run in the BusyBox of the boot image, so the user's image needs only its server and its client. That shell
 # prefers its own tools to those in PATH. So PATH stays the user's, and the user's programs start with exec_from_image.
-# This file must also work in dash: the program redis-ha of an earlier release reads it with the image's shell.
 
 HA_HOME=${REDIS_HA_HOME:-/redis-ha}
 HA_BIN=$HA_HOME/bin

@@ -186,7 +186,6 @@ export function groupSource(watches: Watches, group: GroupId): GroupSource & { r
     service,
     services: () => indexes.servicesOf(`${namespace}/${cluster}`),
     selectingServices: () => watches.selecting?.of(namespace, facts()),
-    slice: (name) => slices.items().get(`${namespace}/${name}`),
     rivals: (name) => rivalsOf(group, name, pods.items().values()),
     selectsPod: (selector) => own().some(({ metadata }) => selects({ matchLabels: selector }, metadata?.labels ?? {})),
     masterService: (name) => {

@@ -1,7 +1,7 @@
 /** The interfaces between a group's loop, the watches and the admin port. */
 
 import type { Kube } from "../../kube/client.ts";
-import type { EndpointSlice, ObjectRef, Service } from "../../kube/types.ts";
+import type { ObjectRef, Service } from "../../kube/types.ts";
 import type { ClaimFact, GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
@@ -37,8 +37,6 @@ export interface GroupSource {
   /** all Services with the label of the group */
   services?(): readonly Service[];
   selectingServices?(): GroupFacts["selectingServices"];
-  /** an EndpointSlice of the namespace that has the label of any group */
-  slice?(name: string): EndpointSlice | undefined;
   /** returns the result of `service(name)`, converted to a fact */
   masterService(name: string): ServiceFact | undefined;
   /** the group's earlier master Services, left over from a change of the annotation `master-service`, and those that follow */

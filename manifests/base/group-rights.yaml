@@ -28,10 +28,6 @@ rules:
   - apiGroups: [""]
     resources: [services/status]
     verbs: [patch]
-  # The handlers delete the EndpointSlices that release 0.4.0 wrote. handlers-policy.yaml allows no others.
-  - apiGroups: [discovery.k8s.io]
-    resources: [endpointslices]
-    verbs: [delete]
   # The password of each group.
   - apiGroups: [""]
     resources: [secrets]

@@ -33,7 +33,6 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   WritesAtReplica: "clients go on writing to a replica, and get READONLY",
   ScriptsMissing: "clients go on getting NOSCRIPT, and do not load their Lua scripts again",
   ServiceHeadless: "a headless Service selects the master's pod, so clients follow late, or not by a pod's name",
-  AliasDeleted: "an EndpointSlice that release 0.4.0 wrote for a headless Service was deleted",
   HaltedServiceMissing: "no Service can lead clients to the master",
   HaltedInvalidSettings: "the group has no valid settings",
   HaltedHandlersRefused: "the API server refuses the token or the rights of the handlers",

@@ -21,9 +21,8 @@ import { PAUSE_IMAGE } from "../../scripts/cluster/versions.ts";
 import { connectK8s, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { CHART } from "../../scripts/manifests/chart.ts";
+import { LAST_RELEASE } from "../install/lib/last-release.ts";
 
-/** Version 0.2.0. Only its manifests are used, with the images of the checkout. */
-const RELEASE = "052f3526";
 const OTHER_NODE = "node-2";
 const STEP_MS = 180_000;
 const VIRTUAL_NODES = { fargate: { "eks.amazonaws.com/compute-type": "fargate" }, virtual: { type: "virtual-kubelet" } };
@@ -43,7 +42,8 @@ export async function agentOnCluster(name: string): Promise<void> {
   try {
     const archives = (await buildProjectImages()).map(({ archive }) => archive);
     await load(archives, { name });
-    await run("git", ["-C", PROJECT, "archive", "-o", join(folder, "release.tar"), RELEASE, "manifests"]);
+    // Only the release's manifests are used, with the images of the checkout.
+    await run("git", ["-C", PROJECT, "archive", "-o", join(folder, "release.tar"), LAST_RELEASE, "manifests"]);
     await run("tar", ["-xf", join(folder, "release.tar"), "-C", folder]);
 
     await upgradesWithKubectl(k8s, folder);

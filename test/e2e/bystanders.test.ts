@@ -17,7 +17,6 @@ import { test } from "./lib/scenario.ts";
 const KNOWN = [
   "redis-ha",
   "redis-ha-account",
-  "redis-ha-aliases",
   "redis-ha-budget-names",
   "redis-ha-chosen-namespaces",
   "redis-ha-dedicated-pods",
@@ -194,32 +193,5 @@ test("foreign requests cost no more beside 300 objects, and are admitted while r
     } finally {
       await scaleRedisHa(k8s, 2);
     }
-  });
-});
-
-test("an EndpointSlice of release 0.4.0 that leads out of its namespace is deleted, and no other", async ({ k8s }) => {
-  await withNamespace(k8s, async (namespace) => {
-    const create = (name, manager) =>
-      k8s.kube.create(PATH.endpointSlices(namespace), {
-        metadata: {
-          name: `${name}-redis-ha`,
-          labels: {
-            "kubernetes.io/service-name": name,
-            "endpointslice.kubernetes.io/managed-by": manager,
-            [LABEL.cluster]: "cache",
-          },
-        },
-        addressType: "IPv4",
-        endpoints: [{ addresses: ["10.96.200.1"], hostname: "cache-0" }],
-      });
-    await create("database", "example.org");
-    await create("cache", "redis-ha");
-    await waitUntil("one slice", 60_000, async () => {
-      const { items } = await k8s.kube.list(PATH.endpointSlices(namespace));
-      expect(items.map(({ metadata }) => metadata.name)).toEqual(["database-redis-ha"]);
-    });
-    await expect(k8s.kubectl(["-n", namespace, AS_HANDLERS, "delete", "endpointslice", "database-redis-ha"])).rejects.toThrow(
-      "only their own EndpointSlices",
-    );
   });
 });

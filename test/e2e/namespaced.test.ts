@@ -28,7 +28,6 @@ const RARE = [
   "create /persistentvolumeclaims",
   "patch /persistentvolumeclaims",
   "create /pods/eviction",
-  "delete discovery.k8s.io/endpointslices",
   "get apps/statefulsets",
   "patch apps/deployments/scale",
   "patch apps/deployments/status",

@@ -56,7 +56,7 @@ beforeAll(async () => {
   for (const path of ["first", "next"]) {
     const out = join(folder, path);
     await run("npm", ["run", "release", "--", "--out", out, "--registry", `${registry.host}/${path}`], { cwd: ROOT });
-    await run("npm", ["run", "release:push", "--", out, "--insecure"], { cwd: ROOT });
+    await run("npm", ["run", "release", "--", "push", out, "--insecure"], { cwd: ROOT });
   }
   mkdirSync(root);
   copyFileSync((await kubectlCommand([], CLUSTER)).command, join(root, "kubectl"));

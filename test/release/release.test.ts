@@ -53,7 +53,7 @@ function expectImagesByDigest(manifests: string): void {
 beforeAll(async () => {
   registry = await startRegistry(folder);
   release = JSON.parse((await npm("release", buildFlags(out))).stdout) as Release;
-  await npm("release:push", [out, "--insecure"]);
+  await npm("release", ["push", out, "--insecure"]);
 });
 
 afterAll(async () => {
@@ -144,13 +144,13 @@ test("SHA256SUMS and the krew manifest have the checksums of the files", async (
 
 test("a mirror gets the same digests", async () => {
   const mirror = `${registry.host}/mirror`;
-  const { stdout } = await npm("release:push", [out, "--insecure", "--to", mirror, "--json"]);
+  const { stdout } = await npm("release", ["push", out, "--insecure", "--to", mirror, "--json"]);
   expect(JSON.parse(stdout)).toEqual({ ...release, registry: mirror });
 });
 
 test("the push fails with a wrong password, and over HTTP without --insecure", async () => {
-  await expect(npm("release:push", [out, "--insecure"], "wrong")).rejects.toThrow("invalid username/password");
-  await expect(npm("release:push", [out])).rejects.toThrow("HTTP response to HTTPS client");
+  await expect(npm("release", ["push", out, "--insecure"], "wrong")).rejects.toThrow("invalid username/password");
+  await expect(npm("release", ["push", out])).rejects.toThrow("HTTP response to HTTPS client");
 });
 
 test("a build in another folder, with another umask and time zone, makes the same bytes", async () => {

@@ -17,7 +17,7 @@ export const WAIT_FLAG = "--wait";
  * Succeeds when the server answers, which it does while it loads its data. It allows ten minutes, because an image can have
  * a slow entrypoint. A TCP probe would fail once in most starts, and the kubelet reports each failure as a Warning.
  */
-const startupProbe = (port: number): JsonObject => ({
+export const startupProbe = (port: number): JsonObject => ({
   exec: { command: [INJECTED.aliveCommand, String(port), WAIT_FLAG] },
   periodSeconds: 1,
   timeoutSeconds: 30,

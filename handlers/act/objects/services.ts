@@ -11,7 +11,6 @@ import { messageOf } from "../../../model/text/error.ts";
 import { missingHostnameNotice } from "../../decide/objects/missing-hostname.ts";
 import { type ServiceSpec, serviceSpecs } from "../../decide/objects/service-specs.ts";
 import { BackOff } from "../../limits/background-task.ts";
-import { aliasName } from "../../observe/services/alias.ts";
 import { masterServiceNames, unusable, yieldsTo } from "../../observe/services/master-service.ts";
 import type { GroupOptions } from "../../observe/source.ts";
 import { isRefusedRead } from "../missing-rights.ts";
@@ -113,9 +112,7 @@ export class GroupServices {
 
   /** Reports once. It is no standing Warning, because the handlers cannot see whether any client uses the name. */
   #checkHostnames(pods: Pods): void {
-    const { source } = this.#options;
-    const hasAlias = ({ metadata }: Service): boolean => source.slice?.(aliasName(metadata?.name ?? "")) !== undefined;
-    const followers = source.formerMasterServices().filter((service) => !hasAlias(service));
+    const followers = this.#options.source.formerMasterServices();
     const [notice] = followers.flatMap((service) => missingHostnameNotice(service, pods) ?? []);
     if (notice !== undefined && !this.#lacksHostname) this.#notifier.report(notice.reason, notice.message);
     this.#lacksHostname = notice !== undefined;

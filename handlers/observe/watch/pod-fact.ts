@@ -83,7 +83,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
       status.state?.running === undefined &&
       (status.state?.terminated ?? status.lastState?.terminated) !== undefined,
     restarts: status?.restartCount ?? 0,
-    lastError: lacksShell(pod) ? NO_SHELL : lastErrorOf(status) || errorBeforeServer(pod, status),
+    lastError: lastErrorOf(status) || errorBeforeServer(pod, status),
     ...takenForNew(pod, status),
     ...kubeletWords(pod, redis?.name),
     ...reachOf(pod),
@@ -178,21 +178,6 @@ function errorBeforeServer(pod: Pod, server: ContainerStatus | undefined): strin
   const hasRun = (server?.state?.running ?? server?.state?.terminated ?? server?.lastState?.terminated) !== undefined;
   const sentinel = pod.status?.initContainerStatuses?.find(({ name }) => name === INJECTED.sentinelContainer);
   return hasRun || sentinel?.state?.running !== undefined ? "" : lastErrorOf(sentinel);
-}
-
-const NO_SHELL =
-  "the image has no /bin/sh, which the boot image of an earlier release needs. Delete the pod: a new pod brings its own shell";
-
-/**
- * Whether the image has no shell. If a script's interpreter is missing, the container runtime reports the script itself
- * as missing (execve(2)).
- */
-function lacksShell({ status }: Pod): boolean {
-  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(({ state, lastState }) => {
-    const message = (state?.terminated ?? lastState?.terminated)?.message ?? "";
-    const namesScript = [INJECTED.sentinelCommand, INJECTED.redisCommand].some((script) => message.includes(script));
-    return namesScript && /^\W*(msg\W+)?exec .*no such file or directory/i.test(message);
-  });
 }
 
 /** The claim that the pod has got from a pool. */

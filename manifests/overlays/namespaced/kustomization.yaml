@@ -263,17 +263,3 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-evictions-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-evictions-team-a}
-  - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-aliases }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-aliases-team-a}
-      - op: replace
-        path: /spec/matchConditions/0/expression
-        value: request.userInfo.username == 'system:serviceaccount:team-a:redis-ha'
-  - target: { kind: ValidatingAdmissionPolicyBinding, name: redis-ha-aliases }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-aliases-team-a}
-      - {op: replace, path: /spec/policyName, value: redis-ha-aliases-team-a}

@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { selectorBack } from "../../../handlers/abandoned-services.ts";
 import { followerPatch } from "../../../handlers/act/objects/followers.ts";
 import { nextGroupOf } from "../../../handlers/act/objects/next-group.ts";
-import { whyAliasEnds } from "../../../handlers/act/objects/old-aliases.ts";
 import { missingHostnameNotice } from "../../../handlers/decide/objects/missing-hostname.ts";
 import { workloadFact } from "../../../handlers/observe/lookups/workloads.ts";
 import type { Pod, Service, StatefulSet } from "../../../kube/types.ts";
@@ -81,33 +80,6 @@ describe("a Service that follows the master", () => {
     const podWith = (hostname) => ({ ...SERVERS[0], hostname, workload: { kind: "statefulset", name: "cache" } });
     expect(missingHostnameNotice(HEADLESS, [podWith("cache-0"), podWith("cache-0")])).toBeUndefined();
     expect(missingHostnameNotice(HEADLESS, [podWith("cache-0"), podWith("cache-1")])?.message).toContain("rollout restart");
-  });
-});
-
-describe("an alias of release 0.4.0", () => {
-  const labels = { "kubernetes.io/service-name": "cache", "endpointslice.kubernetes.io/managed-by": "redis-ha" };
-  const aliasTo = (...addresses) => ({
-    metadata: { name: "cache-redis-ha", labels },
-    endpoints: addresses.map((address) => ({ addresses: [address] })),
-  });
-  const selecting = (instance, headless = HEADLESS) => ({ ...headless, spec: { selector: { [LABEL.instance]: instance } } });
-  const podsWith = (...hostnames) =>
-    hostnames.map((hostname, at) => ({
-      metadata: { labels: { [LABEL.redis]: "true", [LABEL.instance]: `i${at}` } },
-      spec: { hostname },
-    }));
-  const own = aliasTo("10.96.0.2");
-
-  test.for([
-    ["a pod lacks the host name", own, selecting("i0"), podsWith("cache-0", "cache-1"), undefined],
-    ["its Service selects no pod yet", own, selecting("by-alias"), podsWith("cache-0", "cache-0"), undefined],
-    ["its group has no pods", own, selecting("i0"), [], undefined],
-    ["all pods are replaced", own, selecting("i1"), podsWith("cache-0", "cache-0"), /without it/],
-    ["it was restored into another namespace", aliasTo("10.96.0.9"), selecting("by-alias"), [], /no Service of this namespace/],
-    ["its Service was given back", own, service("cache", "None"), podsWith("cache-0", "cache-1"), /does not follow/],
-    ["it is empty", aliasTo(), HEADLESS, [], /no address/],
-  ])("if %s", ([, alias, headless, pods, why]) => {
-    expect(whyAliasEnds(alias, [MASTER, headless], pods)).toEqual(why && expect.stringMatching(why));
   });
 });
 

@@ -177,9 +177,8 @@ describe("RBAC", () => {
   test("grants no wildcard, no escalation, and no reading of all Secrets", () => {
     for (const { resources, verbs, resourceNames } of [...rules("ClusterRole"), ...rules("Role")]) {
       expect([...(resources ?? []), ...verbs]).not.toContain("*");
-      for (const verb of ["deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
-      if (verbs.includes("delete")) expect(resources).toEqual(["endpointslices"]);
-      if (resources?.includes("endpointslices")) expect(["list", "watch", "delete"]).toEqual(expect.arrayContaining(verbs));
+      for (const verb of ["delete", "deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
+      if (resources?.includes("endpointslices")) expect(["list", "watch"]).toEqual(expect.arrayContaining(verbs));
       if (verbs.includes("bind")) expect(resourceNames).toEqual(["redis-ha-secrets", "redis-ha-claims"]);
       if (resources?.includes("secrets") && !resourceNames) expect(verbs).not.toContain("list");
     }
