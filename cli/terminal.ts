@@ -1,35 +1,28 @@
 /** Formats colours, tables, times and sizes for a terminal. Also asks for confirmation and shows progress. */
 import { env, stderr, stdin, stdout } from "node:process";
 import { createInterface } from "node:readline/promises";
+import { stripVTControlCharacters, styleText } from "node:util";
 import { INVISIBLE, withoutInvisible } from "../model/text/invisible.ts";
 
 export { bytes, duration, milliseconds } from "../model/text/amounts.ts";
 
-export interface Colors {
-  readonly bold: (text: string) => string;
-  readonly dim: (text: string) => string;
-  readonly green: (text: string) => string;
-  readonly yellow: (text: string) => string;
-  readonly red: (text: string) => string;
+export type Colors = Readonly<Record<"bold" | "dim" | "green" | "yellow" | "red", (text: string) => string>>;
+
+function colorsBy(paint: (style: keyof Colors, text: string) => string): Colors {
+  const by = (style: keyof Colors) => (text: string) => text && paint(style, text);
+  return { bold: by("bold"), dim: by("dim"), green: by("green"), yellow: by("yellow"), red: by("red") };
 }
 
-const paint =
-  (code: number) =>
-  (text: string): string =>
-    text === "" ? text : `\u001b[${code}m${text}\u001b[0m`;
-const same = (text: string): string => text;
-
 /** Without colours: for pipes, files and tests. */
-export const PLAIN: Colors = { bold: same, dim: same, green: same, yellow: same, red: same };
-const COLORED: Colors = { bold: paint(1), dim: paint(2), green: paint(32), yellow: paint(33), red: paint(31) };
+export const PLAIN: Colors = colorsBy((_, text) => text);
+/** Node's own test of the stream would also obey FORCE_COLOR and CI. */
+const COLORED: Colors = colorsBy((style, text) => styleText(style, text, { validateStream: false }));
 
 /** The colours that the stream can show (https://no-color.org). */
 export const colorsFor = (stream: { isTTY?: boolean } = stdout): Colors =>
   stream.isTTY === true && env.NO_COLOR === undefined && env.TERM !== "dumb" ? COLORED : PLAIN;
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: colour codes begin with the control character ESC
-const ESCAPES = /\u001b\[\d+m/g;
-const width = (text: string): number => text.replaceAll(ESCAPES, "").length;
+const width = (text: string): number => stripVTControlCharacters(text).length;
 
 /** Formats rows as lines without trailing spaces. Columns are as wide as their widest cell, and two spaces apart. */
 export function table(rows: readonly (readonly string[])[]): string[] {
@@ -45,9 +38,9 @@ export function table(rows: readonly (readonly string[])[]): string[] {
 
 /**
  * Matches every character that can change what a terminal shows, except line breaks and tabs. An escape sequence of
- * COLORED is matched as a whole, so that `visible` can keep it.
+ * `Colors` is matched as a whole, so that `visible` can keep it.
  */
-const CONTROLS = new RegExp(`\u001b\\[(?:0|1|2|31|32|33)m|(?![\\n\\t])${INVISIBLE.source}`, "gu");
+const CONTROLS = new RegExp(`\u001b\\[(?:0|1|2|22|31|32|33|39)m|(?![\\n\\t])${INVISIBLE.source}`, "gu");
 
 /**
  * Makes a text safe for a terminal, because names and messages from the cluster may contain escape sequences. Replaces

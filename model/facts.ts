@@ -17,6 +17,7 @@ import type { KeptFiles } from "./servers/kept-files.ts";
 import type { GroupSettings } from "./settings/settings.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
 import type { FailedWrite, Rehearsal } from "./status/failed-writes.ts";
+import type { MasterRecord } from "./status/master-record.ts";
 import type { Reach } from "./status/unreached.ts";
 import type { SecretUsers, UsersFact, UsersProblem } from "./users/acl-users.ts";
 import type { PasswordFacts } from "./users/passwords.ts";
@@ -296,30 +297,7 @@ export interface ServerDown {
 
 export type SentinelFact = SentinelUp | ServerDown;
 
-/**
- * The master as recorded on the master Service (annotation MARK.master). This is the last confirmed master, or a first
- * master that is chosen but not confirmed yet (`isClaim` in reasons.ts).
- */
-export interface MasterRecord {
-  readonly pod: string;
-  readonly uid: string;
-  readonly instance: string;
-  readonly ip: string;
-  readonly volume?: string;
-  /** of a pod with a volume: `PodFact.owner` */
-  readonly owner?: string;
-  readonly epoch: number;
-  /** ISO time of its promotion */
-  readonly since: string;
-  readonly reason: string;
-  readonly replid?: string;
-  /** from the start of the change of master until this record; absent: the handlers did not see it start */
-  readonly tookMs?: number;
-  /** for people; set if the handlers only followed the sentinels, because such a change may get no timeline */
-  readonly cause?: string;
-  /** the group had lost all its data in an outage */
-  readonly isEmpty?: true;
-}
+export type { MasterRecord };
 
 export interface ServiceFact {
   readonly name: string;

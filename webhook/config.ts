@@ -1,5 +1,6 @@
 /** The installation-wide settings of the injected containers. Each is a flag and also an environment variable. */
 import { Option } from "commander";
+import { jsonIn } from "../model/limits/long-values.ts";
 import { ANNOTATION, PREFIX } from "../model/names.ts";
 import { TABLE } from "../model/settings/annotation-table.ts";
 import { imageBeside } from "../model/settings/archive-settings.ts";
@@ -136,13 +137,7 @@ function annotations(text: string): ReadonlySet<string> {
 }
 
 function resources(text: string): JsonObject {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    value = undefined;
-  }
-  const object = asObject(value);
+  const object = asObject(jsonIn(text));
   const isValid = object !== undefined && Object.keys(object).every((key) => ["requests", "limits", "claims"].includes(key));
   if (!isValid)
     throw new Error(`${JSON.stringify(text)} is not allowed; use JSON such as {"requests":{"cpu":"20m","memory":"32Mi"}}`);

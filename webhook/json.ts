@@ -1,4 +1,5 @@
 /** Reads JSON of unknown shape. No function throws. A wrong shape gives undefined, or an empty list or map. */
+import { jsonIn } from "../model/limits/long-values.ts";
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
 export interface JsonObject {
@@ -98,11 +99,4 @@ const MAX_ANNOTATION_LENGTH = 4096;
  * Parses the JSON in an annotation. Returns undefined if it is invalid or too long. Kubernetes checks the size of
  * annotations only after the webhooks, and megabytes of brackets would exhaust the memory.
  */
-export function parseAnnotation(text: string): unknown {
-  if (text.length > MAX_ANNOTATION_LENGTH) return undefined;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
+export const parseAnnotation = (text: string): unknown => (text.length > MAX_ANNOTATION_LENGTH ? undefined : jsonIn(text));

@@ -1,59 +1,35 @@
 /** Reads and writes the AdmissionReview of admission.k8s.io/v1. */
 
-import type { Static } from "typebox";
-import { Compile } from "typebox/schema";
+import * as v from "valibot";
+import { fields, type Read } from "../model/limits/schema.ts";
 import { MAX_NAME_LENGTH } from "../model/names.ts";
 import { WARNING_LENGTH } from "./config.ts";
 import type { Operation } from "./pod/patch.ts";
 
-const text = { type: "string", maxLength: MAX_NAME_LENGTH } as const;
-const GROUP_VERSION_KIND = {
-  type: "object",
-  required: ["group", "version", "kind"],
-  properties: { group: text, version: text, kind: text },
-} as const;
-const GROUP_VERSION_RESOURCE = {
-  type: "object",
-  required: ["group", "version", "resource"],
-  properties: { group: text, version: text, resource: text },
-} as const;
+const NAME = v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH));
 
-/**
- * The JSON Schema of a review. It checks the fields that the webhook uses, and allows unknown fields. It avoids
- * typebox's builder functions, because importing one of them would load them all.
- */
-const ADMISSION_REVIEW = {
-  type: "object",
-  required: ["apiVersion", "kind", "request"],
-  properties: {
-    apiVersion: { const: "admission.k8s.io/v1" },
-    kind: { const: "AdmissionReview" },
-    request: {
-      type: "object",
-      required: ["uid", "kind", "resource", "operation"],
-      properties: {
-        uid: { type: "string", minLength: 1, maxLength: 128 },
-        kind: GROUP_VERSION_KIND,
-        resource: GROUP_VERSION_RESOURCE,
-        subResource: { type: "string" },
-        operation: { enum: ["CREATE", "UPDATE", "DELETE", "CONNECT"] },
-        namespace: { type: "string", maxLength: MAX_NAME_LENGTH },
-        name: { type: "string", maxLength: MAX_NAME_LENGTH },
-        dryRun: { type: "boolean" },
-        userInfo: { type: "object", properties: { username: { type: "string", maxLength: 4096 } } },
-        object: {},
-        oldObject: {},
-        // Forbid the key `problem`. `parseReview` returns errors as `{ problem }`, so a request with this key would
-        // look like an error.
-        problem: false,
-      },
-    },
-  },
-} as const;
+/** Has the fields that the webhook uses. */
+const ADMISSION_REVIEW = fields({
+  apiVersion: v.literal("admission.k8s.io/v1"),
+  kind: v.literal("AdmissionReview"),
+  request: fields({
+    uid: v.pipe(v.string(), v.nonEmpty(), v.maxLength(128)),
+    kind: fields({ group: NAME, version: NAME, kind: NAME }),
+    resource: fields({ group: NAME, version: NAME, resource: NAME }),
+    subResource: v.optional(v.string()),
+    operation: v.picklist(["CREATE", "UPDATE", "DELETE", "CONNECT"]),
+    namespace: v.optional(NAME),
+    name: v.optional(NAME),
+    dryRun: v.optional(v.boolean()),
+    userInfo: v.optional(fields({ username: v.optional(v.pipe(v.string(), v.maxLength(4096))) })),
+    object: v.optional(v.unknown()),
+    oldObject: v.optional(v.unknown()),
+    // `parseReview` returns errors as `{ problem }`, so a request with this key would look like an error.
+    problem: v.optional(v.never()),
+  }),
+});
 
-const validator = Compile(ADMISSION_REVIEW);
-
-export type ReviewRequest = Omit<Static<typeof ADMISSION_REVIEW>["request"], "problem">;
+export type ReviewRequest = Omit<Read<typeof ADMISSION_REVIEW>["request"], "problem">;
 
 /** The decision about an admission, without the AdmissionReview around it. */
 export interface ReviewVerdict {
@@ -65,10 +41,11 @@ export interface ReviewVerdict {
 
 /** Returns the request, or what is wrong with the AdmissionReview. */
 export function parseReview(body: unknown): ReviewRequest | { readonly problem: string } {
-  if (validator.Check(body)) return body.request;
-  const [, [first]] = validator.Errors(body);
-  const where = first === undefined ? "" : `: ${first.instancePath === "" ? "/" : first.instancePath} ${first.message}`;
-  return { problem: `not an AdmissionReview of admission.k8s.io/v1${where.slice(0, 200)}` };
+  const review = v.safeParse(ADMISSION_REVIEW, body, { abortEarly: true });
+  if (review.success) return review.output.request;
+  // The library's message would repeat the caller's text.
+  const path = review.issues[0].path?.map(({ key }) => key).join("/") ?? "";
+  return { problem: `not an AdmissionReview of admission.k8s.io/v1: /${path} is missing or invalid` };
 }
 
 /** Kubernetes accepts 4096 characters of warnings in total. This many warnings of WARNING_LENGTH fit into that. */

@@ -1,5 +1,6 @@
 /** Turns the errors of the SDK into stable messages. A store's own text is never used: it can quote credentials. */
-import { fieldsOf, word } from "../../model/archive/archiver.ts";
+import { word } from "../../model/archive/archiver.ts";
+import { fieldsOf } from "../../model/limits/schema.ts";
 
 export class StoreError extends Error {
   /** the code of S3 or of Node, such as NoSuchKey */

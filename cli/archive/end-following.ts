@@ -1,6 +1,7 @@
 /** `redis-ha promote GROUP`: an import or a standby leaves its source, and takes writes. */
 
-import { isRunning, RESTORE_WORD } from "../../model/archive/restore.ts";
+import { RESTORE_WORD } from "../../model/archive/restore.ts";
+import { isRunning } from "../../model/archive/states.ts";
 import { REQUEST } from "../../model/names.ts";
 import { shortLocation } from "../../model/settings/archive-settings.ts";
 import { askStatus } from "../change/follow.ts";

@@ -2,7 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { Command } from "commander";
-import { isRunning, RESTORE_WORD } from "../../model/archive/restore.ts";
+import { RESTORE_WORD } from "../../model/archive/restore.ts";
+import { isRunning } from "../../model/archive/states.ts";
 import { REQUEST } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
 import { askStatus } from "../change/follow.ts";

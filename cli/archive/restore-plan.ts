@@ -1,6 +1,6 @@
 /** Says what a restore will do, or why it cannot begin. Pure. */
 
-import { isRunning } from "../../model/archive/restore.ts";
+import { isRunning } from "../../model/archive/states.ts";
 import { REQUEST } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
 import { EXIT, Problem } from "../exit.ts";

@@ -1,5 +1,6 @@
 /** Reads and writes the times of the archive's commands. */
 
+import parseDuration from "parse-duration";
 import { RESTORE_WORD } from "../../model/archive/restore.ts";
 import { parseTime } from "../../model/settings/archive-settings.ts";
 import { Problem } from "../exit.ts";
@@ -11,13 +12,8 @@ export type Moment = number | typeof RESTORE_WORD.latest;
 export const TIME_FORMS =
   '10m, 1.5h or 1w (ago), 14:30, "yesterday 14:30", "2026-03-01 14:30:05" (local time), 2026-03-01T14:30:05Z, Unix seconds or latest';
 
-const UNITS: readonly (readonly [RegExp, number])[] = [
-  [/^(s|secs?|seconds?)$/, 1000],
-  [/^(m|mins?|minutes?)$/, 60_000],
-  [/^(h|hours?)$/, 3_600_000],
-  [/^(d|days?)$/, 86_400_000],
-  [/^(w|weeks?)$/, 604_800_000],
-];
+/** The library would also take months and years, and skip a word that it does not know. */
+const AGO = /^-?((?:\d+(?:\.\d+)? ?(?:s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?) ?)+)(?: ago)?$/;
 
 export function isMoment(text: string): boolean {
   try {
@@ -42,13 +38,8 @@ export function readMoment(typed: string, now: number): Moment {
 
 /** Reads `10m`, `1h30m` or `2 hours ago`. */
 function timeAgo(text: string, now: number): number | undefined {
-  const [, parts] = /^-?((?:\d+(?:\.\d+)? ?[a-z]+ ?)+)$/.exec(text.replace(/ ago$/, "")) ?? [];
-  if (parts === undefined) return undefined;
-  const unitMs = (unit: string): number => UNITS.find(([names]) => names.test(unit))?.[1] ?? Number.NaN;
-  return [...parts.matchAll(/([\d.]+) ?([a-z]+)/g)].reduce(
-    (time, [, count, unit = ""]) => time - Math.round(Number(count) * unitMs(unit)),
-    now,
-  );
+  const ms = parseDuration(AGO.exec(text)?.[1] ?? "");
+  return ms === null ? undefined : now - Math.round(ms);
 }
 
 const DATE =

@@ -1,9 +1,8 @@
 /** This check of `redis-ha doctor` reports how far each archive reaches, and restores that run. Pure. */
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
-import { isRunning, keepsMasterless } from "../../model/archive/restore.ts";
+import { isBehind, isRunning, keepsMasterless } from "../../model/archive/states.ts";
 import { REASON } from "../../model/reasons.ts";
-import { isBehind } from "../../model/status/status.ts";
 import { archiveText, restoreText } from "../status/archive-words.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { type Check, type Finding, finding } from "./findings.ts";

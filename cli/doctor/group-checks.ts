@@ -4,7 +4,7 @@ import { findUninjected } from "../../handlers/observe/watch/uninjected.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { nextStep } from "../../model/advice/next-step.ts";
-import { keepsMasterless } from "../../model/archive/restore.ts";
+import { keepsMasterless } from "../../model/archive/states.ts";
 import { majorityOf } from "../../model/members.ts";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
 import { NAMES_A_CAUSE, REASON } from "../../model/reasons.ts";

@@ -1,5 +1,5 @@
 /** Formats the lines of a merged log. */
-import { jsonFields } from "../../model/archive/archiver.ts";
+import { jsonFields } from "../../model/limits/schema.ts";
 import type { LogLine } from "./log-reader.ts";
 import type { LogSource } from "./log-sources.ts";
 

@@ -4,7 +4,7 @@ import { text as readText } from "node:stream/consumers";
 import { queryString } from "../../kube/client.ts";
 import { errorFromAnswer } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
-import { jsonFields } from "../../model/archive/archiver.ts";
+import { jsonFields } from "../../model/limits/schema.ts";
 import type { GroupName, Target } from "../target.ts";
 import type { LogSource } from "./log-sources.ts";
 

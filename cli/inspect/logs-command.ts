@@ -1,5 +1,6 @@
 /** `redis-ha logs GROUP` merges the logs of a group's containers and the handlers' lines about it, in the order of time. */
 import { Command, InvalidArgumentError, Option } from "commander";
+import parseDuration from "parse-duration";
 import { findGroup } from "../archive/group.ts";
 import { warn } from "../archive/output.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
@@ -35,14 +36,11 @@ export function logsCommand(): Command {
     .action((group: string, flags: Flags) => runCommand(() => onCluster(flags, (target) => showLogs(target, group, flags))));
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
-
 /** The flag's value becomes the time of the oldest wanted line. */
 export const sinceOption = (): Option =>
   new Option("--since <duration>", "only log lines that are newer than this, such as 30s, 10m or 1h30m").argParser((text) => {
     if (!/^(\d{1,6}[smhd]){1,4}$/.test(text)) throw new InvalidArgumentError("use a duration such as 30s, 10m, 1h30m or 2d.");
-    const parts = [...text.matchAll(/(\d+)(\w)/g)].map(([, count, unit = ""]) => Number(count) * (UNIT_MS[unit] ?? 0));
-    return logTime(Math.max(0, Date.now() - parts.reduce((sum, ms) => sum + ms)));
+    return logTime(Math.max(0, Date.now() - (parseDuration(text) ?? 0)));
   });
 
 async function showLogs(target: Target, text: string, flags: Flags): Promise<number> {

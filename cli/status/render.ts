@@ -2,13 +2,13 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { nextStep } from "../../model/advice/next-step.ts";
-import { keepsMasterless } from "../../model/archive/restore.ts";
+import { isBehind, keepsMasterless } from "../../model/archive/states.ts";
 import { levelOf, NAMES_A_CAUSE, REASON, ROUTINE } from "../../model/reasons.ts";
 import { workText } from "../../model/servers/work.ts";
 import { withHelp } from "../../model/status/causes.ts";
 import { mebibytes, memoryText } from "../../model/status/pod-remarks.ts";
 import { shownWord } from "../../model/status/shown-word.ts";
-import { isBehind, type MemoryStatus } from "../../model/status/status.ts";
+import type { MemoryStatus } from "../../model/status/status.ts";
 import { meaningOf } from "../../model/status/step-meanings.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import { byUrgency, firstLine, nameOfGroup, type Tone, verdictOf } from "../../model/status/verdict.ts";

@@ -10,7 +10,7 @@ import type { Lease } from "../../kube/types.ts";
 import { parseJson } from "../../model/limits/long-values.ts";
 import { handlersName, LABEL, MARK } from "../../model/names.ts";
 import { CONDITION, type Details } from "../../model/status/conditions.ts";
-import type { GroupStatus } from "../../model/status/status.ts";
+import { type GroupStatus, isWellFormed } from "../../model/status/status.ts";
 import { unpackTimelines } from "../../model/status/timeline.ts";
 import { LEADERSHIP } from "../../model/timing.ts";
 import { type Answer, askHandlers } from "../handlers.ts";
@@ -18,7 +18,6 @@ import type { GroupName, Target } from "../target.ts";
 import { harmlessValue } from "../terminal.ts";
 import { groupsIn, masterServiceOf, type Objects } from "./from-kubernetes.ts";
 import { groupObjects } from "./objects.ts";
-import { isWellFormed } from "./well-formed.ts";
 
 /** Asks the handlers, or reads the conditions if the user has no right to do that. */
 export async function askOrReadStored(target: Target): Promise<Answer> {

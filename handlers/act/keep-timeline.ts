@@ -2,6 +2,8 @@
  * Records the steps of a change of master and their times in a timeline. The most recent timelines are stored on the
  * master Service, so they survive a restart of redis-ha.
  */
+
+import pRetry from "p-retry";
 import type { Kube } from "../../kube/client.ts";
 import { isConflict } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -66,18 +68,13 @@ const TRIES = 4;
  */
 export async function keepTimeline(kube: Kube, group: GroupId, service: string, timeline: Timeline): Promise<void> {
   const path = PATH.services(group.namespace, service);
-  for (let attempt = 1; ; attempt += 1) {
+  const add = async (): Promise<void> => {
     const patch = await readPart(kube, path, ({ metadata }: Service) => {
       if (metadata?.annotations?.[MARK.master] === undefined) return undefined;
       const all = mergeTimelines([timeline], unpackTimelines(metadata.annotations[MARK.timelines]));
       return { metadata: { resourceVersion: metadata.resourceVersion, annotations: { [MARK.timelines]: packTimelines(all) } } };
     });
-    if (patch === undefined) return;
-    try {
-      await kube.mergePatch(path, patch);
-      return;
-    } catch (error) {
-      if (!isConflict(error) || attempt >= TRIES) throw error;
-    }
-  }
+    if (patch !== undefined) await kube.mergePatch(path, patch);
+  };
+  await pRetry(add, { retries: TRIES - 1, minTimeout: 0, shouldRetry: ({ error }) => isConflict(error) });
 }

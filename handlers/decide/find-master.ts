@@ -3,7 +3,7 @@
  * address also has the role `master`. The functions have no side effects.
  */
 
-import { keepsMasterless } from "../../model/archive/restore.ts";
+import { keepsMasterless } from "../../model/archive/states.ts";
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../model/facts.ts";
 import { hasReplid, majority, memberAt, missedAnswer, monitoring, ownRedis, redisUp, sameAddress } from "../../model/members.ts";
 

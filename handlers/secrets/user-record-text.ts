@@ -1,7 +1,8 @@
 /** Converts the record of a group's users to the encrypted text of the annotation MARK.userRecord, and back. */
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
-import { parseJson } from "../../model/limits/long-values.ts";
-import { MAX_RECORD, rulesInForce, type SeenServer, type UserEntry, type UserRecord } from "../../model/users/user-record.ts";
+import * as v from "valibot";
+import { list, type Read, readJson } from "../../model/limits/schema.ts";
+import { MAX_RECORD, rulesInForce, type SeenServer, USER_ENTRY, type UserRecord } from "../../model/users/user-record.ts";
 import { decryptBytes, encryptBytes } from "./kept-passwords.ts";
 
 const FORMAT = 1;
@@ -10,20 +11,27 @@ const FORMAT = 1;
 export const MAX_TEXT = { plain: 2 * 1024 * 1024, stored: 160 * 1024 } as const;
 
 /** A name with its rules; without rules: there is no such user. */
-type Named = readonly [name: string, rules?: string];
+const NAMED = v.union([v.strictTuple([v.string(), v.string()]), v.strictTuple([v.string()])]);
+type Named = Read<typeof NAMED>;
 
-interface StoredServer extends Pick<SeenServer, "runId" | "isStartCertain"> {
-  readonly uid: string;
+const SERVER = v.strictObject({
+  uid: v.string(),
+  runId: v.string(),
+  isStartCertain: v.boolean(),
   /** only where they differ from the rules in force */
-  readonly rules: readonly Named[];
-  readonly atStart: readonly Named[];
-}
+  rules: list(NAMED, MAX_RECORD.users),
+  atStart: list(NAMED, MAX_RECORD.users),
+});
 
-interface Stored extends Pick<UserRecord, "master" | "isSaved"> {
-  readonly format: typeof FORMAT;
-  readonly users: readonly (UserEntry & { readonly name: string })[];
-  readonly servers: readonly StoredServer[];
-}
+/** A tenant can read the key, and so could forge the annotation. */
+const STORED = v.strictObject({
+  format: v.literal(FORMAT),
+  master: v.string(),
+  isSaved: v.boolean(),
+  users: list(v.strictObject({ name: v.string(), ...USER_ENTRY.entries }), MAX_RECORD.users),
+  servers: list(SERVER, MAX_RECORD.servers),
+});
+type Stored = Read<typeof STORED>;
 
 const named = (name: string, rules: string | undefined): Named => (rules === undefined ? [name] : [name, rules]);
 
@@ -55,8 +63,8 @@ export const storedText = (plain: string, key: Buffer): string => encryptBytes(b
 export function recordIn(text: string, key: Buffer): UserRecord | undefined {
   try {
     const plain = brotliDecompressSync(decryptBytes(text, key), { maxOutputLength: MAX_TEXT.plain });
-    const stored = parseJson(plain.toString("utf8"));
-    return isStored(stored) ? recordOf(stored) : undefined;
+    const stored = readJson(STORED, plain.toString("utf8"), MAX_TEXT.plain);
+    return stored && recordOf(stored);
   } catch {
     return undefined;
   }
@@ -72,45 +80,3 @@ function recordOf({ master, isSaved, ...stored }: Stored): UserRecord {
   });
   return { users, servers: new Map(servers), master, isSaved, isLoaded: true };
 }
-
-// A tenant can read the key, and so could forge the annotation.
-type Check = (value: unknown) => boolean;
-
-const isText: Check = (value) => typeof value === "string";
-const isFlag: Check = (value) => typeof value === "boolean";
-const isTime: Check = Number.isFinite;
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value);
-const listOf =
-  (check: Check, most: number): Check =>
-  (value) =>
-    Array.isArray(value) && value.length <= most && value.every(check);
-const objectOf =
-  (fields: Readonly<Record<string, Check>>): Check =>
-  (value) =>
-    typeof value === "object" &&
-    value !== null &&
-    Object.keys(value).every((name) => Object.hasOwn(fields, name)) &&
-    Object.entries(fields).every(([name, check]) => check(Reflect.get(value, name)));
-
-const PRINTED = { rules: optional(isText), version: isText };
-const isOrigin = objectOf({ createdAt: isTime, bootedAt: isTime, revision: isText, configuration: isText });
-const isUser = objectOf({
-  name: isText,
-  declared: objectOf({ ...PRINTED, line: isText, origin: isOrigin, isCertain: isFlag }),
-  former: listOf(isText, MAX_RECORD.former),
-  change: optional(objectOf({ ...PRINTED, isLoginOnly: isFlag, after: isTime })),
-});
-const areNamed = listOf((value) => listOf(isText, 2)(value) && isText((value as unknown[])[0]), MAX_RECORD.users);
-const isServer = objectOf({ uid: isText, runId: isText, isStartCertain: isFlag, rules: areNamed, atStart: areNamed });
-const hasStoredFields = objectOf({
-  format: (value) => value === FORMAT,
-  master: isText,
-  isSaved: isFlag,
-  users: listOf(isUser, MAX_RECORD.users),
-  servers: listOf(isServer, MAX_RECORD.servers),
-});
-
-const isStored = (value: unknown): value is Stored => hasStoredFields(value);

@@ -3,7 +3,7 @@
  * policies to find the master and the needed majority. Pure.
  */
 
-import { keepsMasterless } from "../../model/archive/restore.ts";
+import { keepsMasterless } from "../../model/archive/states.ts";
 import type { GroupFacts } from "../../model/facts.ts";
 import { majority, monitoring, redisMembers, redisUp, sentinelMembers, sentinelsUp } from "../../model/members.ts";
 import type { Notice } from "../../model/plan.ts";

@@ -5,7 +5,7 @@
 
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { type AdvisedServer, serverOf } from "../../model/advice/servers.ts";
-import { keepsMasterless } from "../../model/archive/restore.ts";
+import { keepsMasterless } from "../../model/archive/states.ts";
 import type { GroupFacts, RedisUp } from "../../model/facts.ts";
 import { monitoring, redisUp, sameAddress } from "../../model/members.ts";
 import type { Plan } from "../../model/plan.ts";

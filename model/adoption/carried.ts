@@ -1,4 +1,7 @@
 /** The record of the settings that an adoption has carried over: the annotation MARK.carried of the master Service. Pure. */
+
+import * as v from "valibot";
+import { isObject, validEntries } from "../limits/schema.ts";
 import { isShared } from "../servers/shared-settings.ts";
 
 export interface CarriedRecord {
@@ -12,13 +15,9 @@ export interface CarriedRecord {
 export const MAX_CARRIED = { settings: 256, value: 128, characters: 32 * 1024 } as const;
 
 export function asCarriedRecord(value: unknown): CarriedRecord | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const [configuration, started]: unknown[] = [Reflect.get(value, "configuration"), Reflect.get(value, "started")];
+  const { configuration, started } = isObject(value) ? value : {};
   if (typeof configuration !== "string" || typeof started !== "object" || started === null) return undefined;
-  const entries = Object.entries(started).filter(
-    (entry): entry is [string, string] =>
-      isShared(entry[0]) && typeof entry[1] === "string" && entry[1].length <= MAX_CARRIED.value,
-  );
+  const entries = validEntries(v.pipe(v.string(), v.maxLength(MAX_CARRIED.value)), started).filter(([name]) => isShared(name));
   return { configuration, started: Object.fromEntries(entries.slice(0, MAX_CARRIED.settings)) };
 }
 

@@ -2,6 +2,10 @@
  * What the handlers and a pod's archiver say to each other (docs/design/data.md): the orders, and the status that the
  * archiver returns for INFO. Neither carries data, credentials or an address. Times are in ms since 1970.
  */
+
+import * as v from "valibot";
+import { jsonIn } from "../limits/long-values.ts";
+import { fields, ifValid, matching, type Read, read, validItems } from "../limits/schema.ts";
 import { withoutInvisible } from "../text/invisible.ts";
 import { short } from "../text/short.ts";
 
@@ -80,62 +84,95 @@ export function parseOrder(command: readonly string[]): Order | undefined {
 
 function parsePlay(words: readonly string[]): Order | undefined {
   const [name = "", sourceWord, owner = "", time, history] = words;
-  const [kind, source] = ["play", ifOneOf(SOURCES, sourceWord)] as const;
+  const [kind, source] = ["play", read(v.picklist(SOURCES), sourceWord)] as const;
   if (source === undefined || words.length < 3 || words.length > 5) return undefined;
   if (history !== undefined) return time === "HISTORY" ? { kind, id: name, source, owner, history } : undefined;
   if (time === undefined) return { kind, id: name, source, owner };
   return /^\d{1,15}$/.test(time) ? { kind, id: name, source, owner, time: Number(time) } : undefined;
 }
 
-export interface ArchiverStatus {
-  /** the UID of the archiver's pod */
-  readonly podUid: string;
-  /** absent: it has no order to record. After STOP it stays until the last piece is stored or given up */
-  readonly recording?: Recording | undefined;
-  /** what the store contains; only a recorder knows it, once it has read the store */
-  readonly archive?: ArchiveSummary | undefined;
-  /** absent: it has no order to play */
-  readonly replay?: Replay | undefined;
-}
-
-const RECORDING_STAGES = ["waiting", "base", "streaming", "stopping"] as const;
-
-export interface Recording {
-  readonly owner: string;
-  /** "waiting": not connected to its Redis. "base": nothing new is restorable until a base is stored */
-  readonly stage: (typeof RECORDING_STAGES)[number];
-  /** the replication ID of the stream; "" before the first connection */
-  readonly replid: string;
-  /** every write up to this offset of the stream is restorable; it also passes commands that are not stored */
-  readonly storedOffset: number;
-  /** of a base that is being stored */
-  readonly progress?: ReplayProgress | undefined;
-  /** why it cannot store now. Keep the text the same while the cause is the same: each new text is a new Event */
-  readonly error?: string | undefined;
-  /** another group writes to the same place; says which, and what to do */
-  readonly shared?: string | undefined;
-  /** anything else that a person should know, such as a failed retention */
-  readonly warning?: string | undefined;
-}
-
-export interface Span {
-  readonly from: number;
-  readonly until: number;
-}
-
-export interface ArchiveSummary {
-  /** every write before this time is restorable. It follows the clock while no write waits; absent: there is no base */
-  readonly restorableUntil?: number | undefined;
-  readonly bytes: number;
-  /** the restorable periods, oldest first. The status has the newest MAX_LISTED entries of each list */
-  readonly periods: readonly Span[];
-  /** the times between periods */
-  readonly gaps: readonly Span[];
-  /** when the replication ID changed: failovers, hand-overs and restores */
-  readonly forks: readonly number[];
-}
-
+const MAX_MESSAGE = 600;
 export const MAX_LISTED = 50;
+/** The status lists at most this many histories. */
+const MAX_HISTORIES = 8;
+
+// The schemas below take values from strangers (law 8). An invalid field gets a default, or counts as absent.
+
+export const ID = matching(NAME);
+/** A name or an ID; "" if the value is none. */
+export const WORD = v.fallback(ID, "");
+export const word = (value: unknown): string => v.parse(WORD, value);
+
+const printable = (text: string): string => withoutInvisible(short(text, MAX_MESSAGE));
+export const MESSAGE = v.pipe(v.string(), v.nonEmpty(), v.transform(printable));
+
+/** A size, an offset or a time. The maximum is the latest time that a Date can hold. */
+export const AMOUNT = v.pipe(v.number(), v.minValue(0), v.maxValue(8.64e15));
+export const amount = (value: unknown): number | undefined => read(AMOUNT, value);
+export const AMOUNT_OR_ZERO = v.fallback(AMOUNT, 0);
+
+/** In bytes. `total` is absent if it is not known. */
+const PROGRESS = fields({ done: AMOUNT_OR_ZERO, total: ifValid(AMOUNT) });
+export type ReplayProgress = Read<typeof PROGRESS>;
+
+const RECORDING = fields({
+  owner: WORD,
+  /** "waiting": not connected to its Redis. "base": nothing new is restorable until a base is stored */
+  stage: v.fallback(v.picklist(["waiting", "base", "streaming", "stopping"]), "waiting"),
+  /** the replication ID of the stream; "" before the first connection */
+  replid: WORD,
+  /** every write up to this offset of the stream is restorable; it also passes commands that are not stored */
+  storedOffset: AMOUNT_OR_ZERO,
+  /** of a base that is being stored */
+  progress: ifValid(PROGRESS),
+  /** why it cannot store now. Keep the text the same while the cause is the same: each new text is a new Event */
+  error: ifValid(MESSAGE),
+  /** another group writes to the same place; says which, and what to do */
+  shared: ifValid(MESSAGE),
+  /** anything else that a person should know, such as a failed retention */
+  warning: ifValid(MESSAGE),
+});
+export type Recording = Read<typeof RECORDING>;
+
+const SPAN = fields({ from: AMOUNT, until: AMOUNT });
+export type Span = Read<typeof SPAN>;
+
+const SUMMARY = fields({
+  /** every write before this time is restorable. It follows the clock while no write waits; absent: there is no base */
+  restorableUntil: ifValid(AMOUNT),
+  bytes: AMOUNT_OR_ZERO,
+  /** the restorable periods, oldest first. The status has the newest MAX_LISTED entries of each list */
+  periods: validItems(SPAN, -MAX_LISTED),
+  /** the times between periods */
+  gaps: validItems(SPAN, -MAX_LISTED),
+  /** when the replication ID changed: failovers, hand-overs and restores */
+  forks: validItems(AMOUNT, -MAX_LISTED),
+});
+export type ArchiveSummary = Read<typeof SUMMARY>;
+
+/** A place in the stream of the group that was archived. For a base without later writes, the place of the base. */
+const PLACE = { at: AMOUNT_OR_ZERO, replid: WORD, offset: AMOUNT_OR_ZERO };
+const LAST_WRITE = fields(PLACE);
+export type LastWrite = Read<typeof LAST_WRITE>;
+
+/** A history, and the time and place of its last object. */
+const HISTORY_END = fields({ name: WORD, ...PLACE });
+export type HistoryEnd = Read<typeof HISTORY_END>;
+
+/** How the histories of an archive relate to the one that is played. */
+const LINEAGE = fields({
+  /** absent: the archiver cannot choose */
+  played: ifValid(HISTORY_END),
+  /** the group's own history, if it has one */
+  own: ifValid(HISTORY_END),
+  /** these have diverged, so a person must choose one */
+  rivals: validItems(HISTORY_END, -MAX_HISTORIES),
+  /** these may have writes that the played one lacks */
+  apart: validItems(HISTORY_END, -MAX_HISTORIES),
+  /** the played history began with other annotations `from` or `from-time` than the group has now */
+  hasOtherSource: v.fallback(v.optional(v.boolean()), false),
+});
+export type Lineage = Read<typeof LINEAGE>;
 
 /**
  * - "checking": it plans, and checks every object and the version of the base.
@@ -150,192 +187,49 @@ export const MAX_LISTED = 50;
 const REPLAY_STAGES = ["checking", "empty", "unreachable", "refused", "ready", "playing", "following", "done"] as const;
 export type ReplayStage = (typeof REPLAY_STAGES)[number];
 
-export interface Replay {
-  readonly id: string;
-  readonly source: PlaySource;
-  readonly stage: ReplayStage;
+const REPLAY = fields({
+  id: WORD,
+  source: v.picklist(SOURCES),
+  stage: v.fallback(v.picklist(REPLAY_STAGES), "checking"),
   /** the replay's own replication ID (REPLAY_ID_PREFIX); "" before it has one */
-  readonly replid: string;
+  replid: WORD,
   /** the offset that its Redis has acknowledged; at "done" the last offset */
-  readonly offset: number;
+  offset: AMOUNT_OR_ZERO,
   /** the last write that it will play, or as a follower has played. Set as soon as the plan is made, before the checks */
-  readonly last?: LastWrite | undefined;
+  last: ifValid(LAST_WRITE),
   /** of a replay of an archive; an archiver of version 0.1 has none */
-  readonly lineage?: Lineage | undefined;
-  readonly progress?: ReplayProgress | undefined;
+  lineage: ifValid(LINEAGE),
+  progress: ifValid(PROGRESS),
   /** why it is "unreachable" or "refused", or why a follower gets nothing now; a stable text */
-  readonly error?: string | undefined;
+  error: ifValid(MESSAGE),
   /** what a person should know about the result */
-  readonly warning?: string | undefined;
-}
+  warning: ifValid(MESSAGE),
+});
+export type Replay = Read<typeof REPLAY>;
 
-/** A place in the stream of the group that was archived. For a base without later writes, the place of the base. */
-export interface LastWrite {
-  readonly at: number;
-  readonly replid: string;
-  readonly offset: number;
-}
-
-/** A history, and the time and place of its last object. */
-export interface HistoryEnd extends LastWrite {
-  readonly name: string;
-}
-
-/** How the histories of an archive relate to the one that is played. */
-export interface Lineage {
-  /** absent: the archiver cannot choose */
-  readonly played?: HistoryEnd | undefined;
-  /** the group's own history, if it has one */
-  readonly own?: HistoryEnd | undefined;
-  /** these have diverged, so a person must choose one */
-  readonly rivals: readonly HistoryEnd[];
-  /** these may have writes that the played one lacks */
-  readonly apart: readonly HistoryEnd[];
-  /** the played history began with other annotations `from` or `from-time` than the group has now */
-  readonly hasOtherSource?: boolean | undefined;
-}
-
-/** The status lists at most this many histories. */
-const MAX_HISTORIES = 8;
-
-/** In bytes. */
-export interface ReplayProgress {
-  readonly done: number;
-  /** absent: not known */
-  readonly total?: number | undefined;
-}
+const STATUS = fields({
+  /** the UID of the archiver's pod */
+  podUid: WORD,
+  /** absent: it has no order to record. After STOP it stays until the last piece is stored or given up */
+  recording: ifValid(RECORDING),
+  /** what the store contains; only a recorder knows it, once it has read the store */
+  archive: ifValid(SUMMARY),
+  /** absent: it has no order to play */
+  replay: ifValid(REPLAY),
+});
+export type ArchiverStatus = Read<typeof STATUS>;
 
 const INFO_FIELD = "archiver_status:";
-const MAX_MESSAGE = 600;
 /** No status that `archiverInfo` writes is longer. */
 const MAX_INFO = 32_768;
 
 /** Returns the archiver's reply to INFO. */
-export function archiverInfo(status: ArchiverStatus): string {
-  return `# Archiver\r\n${INFO_FIELD}${JSON.stringify(asStatus(status))}\r\n`;
-}
+export const archiverInfo = (status: ArchiverStatus): string =>
+  `# Archiver\r\n${INFO_FIELD}${JSON.stringify(read(STATUS, status))}\r\n`;
 
 /** Reads a reply to INFO. Returns undefined if it is not an archiver's. What is kept has a limited size. */
 export function parseArchiverInfo(info: unknown): ArchiverStatus | undefined {
   if (typeof info !== "string" || info.length > MAX_INFO) return undefined;
   const line = info.split("\r\n").find((one) => one.startsWith(INFO_FIELD));
-  const fields = jsonFields(line?.slice(INFO_FIELD.length));
-  return fields && asStatus(fields);
+  return read(STATUS, jsonIn(line?.slice(INFO_FIELD.length)));
 }
-
-function asStatus({ podUid, recording, archive, replay }: Partial<Record<keyof ArchiverStatus, unknown>>): ArchiverStatus {
-  return { podUid: word(podUid), recording: asRecording(recording), archive: asSummary(archive), replay: asReplay(replay) };
-}
-
-function asRecording(value: unknown): Recording | undefined {
-  const fields = fieldsOf(value);
-  if (fields === undefined) return undefined;
-  return {
-    owner: word(fields.owner),
-    stage: ifOneOf(RECORDING_STAGES, fields.stage) ?? "waiting",
-    replid: word(fields.replid),
-    storedOffset: amount(fields.storedOffset) ?? 0,
-    progress: asProgress(fields.progress),
-    error: message(fields.error),
-    shared: message(fields.shared),
-    warning: message(fields.warning),
-  };
-}
-
-function asSummary(value: unknown): ArchiveSummary | undefined {
-  const fields = fieldsOf(value);
-  if (fields === undefined) return undefined;
-  return {
-    restorableUntil: amount(fields.restorableUntil),
-    bytes: amount(fields.bytes) ?? 0,
-    periods: newest(fields.periods, asSpan),
-    gaps: newest(fields.gaps, asSpan),
-    forks: newest(fields.forks, amount),
-  };
-}
-
-function asReplay(value: unknown): Replay | undefined {
-  const fields = fieldsOf(value);
-  const source = ifOneOf(SOURCES, fields?.source);
-  if (fields === undefined || source === undefined) return undefined;
-  const last = fieldsOf(fields.last);
-  return {
-    id: word(fields.id),
-    source,
-    stage: ifOneOf(REPLAY_STAGES, fields.stage) ?? "checking",
-    replid: word(fields.replid),
-    offset: amount(fields.offset) ?? 0,
-    last: last && asPlace(last),
-    lineage: asLineage(fields.lineage),
-    progress: asProgress(fields.progress),
-    error: message(fields.error),
-    warning: message(fields.warning),
-  };
-}
-
-const asPlace = ({ at, replid, offset }: Fields): LastWrite => ({
-  at: amount(at) ?? 0,
-  replid: word(replid),
-  offset: amount(offset) ?? 0,
-});
-
-function asEnd(value: unknown): HistoryEnd | undefined {
-  const fields = fieldsOf(value);
-  return fields && { name: word(fields.name), ...asPlace(fields) };
-}
-
-function asLineage(value: unknown): Lineage | undefined {
-  const fields = fieldsOf(value);
-  if (fields === undefined) return undefined;
-  return {
-    played: asEnd(fields.played),
-    own: asEnd(fields.own),
-    rivals: newest(fields.rivals, asEnd).slice(-MAX_HISTORIES),
-    apart: newest(fields.apart, asEnd).slice(-MAX_HISTORIES),
-    hasOtherSource: fields.hasOtherSource === true,
-  };
-}
-
-function asProgress(value: unknown): ReplayProgress | undefined {
-  const fields = fieldsOf(value);
-  return fields && { done: amount(fields.done) ?? 0, total: amount(fields.total) };
-}
-
-function asSpan(value: unknown): Span | undefined {
-  const [from, until] = [amount(fieldsOf(value)?.from), amount(fieldsOf(value)?.until)];
-  return from === undefined || until === undefined ? undefined : { from, until };
-}
-
-// The readers below take values from strangers (law 8). They never throw.
-
-type Fields = Readonly<Record<string, unknown>>;
-
-export const fieldsOf = (value: unknown): Fields | undefined =>
-  typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : undefined;
-
-export function jsonFields(text: string | undefined): Fields | undefined {
-  try {
-    return fieldsOf(JSON.parse(text ?? ""));
-  } catch {
-    return undefined;
-  }
-}
-
-export const ifOneOf = <T extends string>(allowed: readonly T[], value: unknown): T | undefined =>
-  allowed.find((one) => one === value);
-
-/** A name or an ID; "" if the value is none. */
-export const word = (value: unknown): string => (typeof value === "string" && NAME.test(value) ? value : "");
-
-export const message = (value: unknown): string | undefined =>
-  typeof value === "string" && value !== "" ? withoutInvisible(short(value, MAX_MESSAGE)) : undefined;
-
-/** The latest time that a Date can hold. */
-const LARGEST = 8.64e15;
-
-/** A size, an offset or a time. */
-export const amount = (value: unknown): number | undefined =>
-  typeof value === "number" && value >= 0 && value <= LARGEST ? value : undefined;
-
-const newest = <T>(list: unknown, read: (value: unknown) => T | undefined): T[] =>
-  Array.isArray(list) ? list.slice(-MAX_LISTED).flatMap((value) => read(value) ?? []) : [];

@@ -1,8 +1,10 @@
 /** The request `restore` on the master Service, and the record of a restore that runs or has ended (MARK.restoration). */
 
+import * as v from "valibot";
+import { fields, ifValid, type Read, readJson } from "../limits/schema.ts";
 import { PLACEHOLDER } from "../names.ts";
 import { parseTime } from "../settings/archive-settings.ts";
-import { amount, ifOneOf, jsonFields, message, type PlaySource, SOURCES, word } from "./archiver.ts";
+import { AMOUNT, AMOUNT_OR_ZERO, ID, MESSAGE, SOURCES, WORD, word } from "./archiver.ts";
 
 /** A replica of this address keeps its data and refuses writes. */
 export const NO_MASTER = { ip: PLACEHOLDER.host, port: PLACEHOLDER.port } as const;
@@ -35,8 +37,6 @@ export function parseRestoreRequest(text: string): RestoreRequest | undefined {
   return time === undefined ? undefined : { source: "archive", time };
 }
 
-const STEPS = ["checking", "playing", "following", "undoing", "done", "failed"] as const;
-
 /**
  * The phases of the step "playing", in their order.
  * - "unmonitor": the sentinels forget the group, because they would replace a master that is demoted.
@@ -48,110 +48,70 @@ const STEPS = ["checking", "playing", "following", "undoing", "done", "failed"] 
 export const PHASES = ["unmonitor", "stop-writes", "flush", "load", "promote"] as const;
 export type Phase = (typeof PHASES)[number];
 
-interface Common {
+const COMMON = {
   /** names this restore, and its replay */
-  readonly id: string;
+  id: ID,
   /** the value of the user's request; absent: redis-ha began it */
-  readonly request?: string | undefined;
-  readonly source: PlaySource;
+  request: ifValid(MESSAGE),
+  source: v.picklist(SOURCES),
   /** the time to restore, in ms since 1970 */
-  readonly time?: number | undefined;
+  time: ifValid(AMOUNT),
   /** the history of the archive that a user has chosen */
-  readonly history?: string | undefined;
+  history: ifValid(ID),
   /** the pod that plays; "" if the request was refused */
-  readonly pod: string;
-  readonly uid: string;
-  readonly volume?: string | undefined;
+  pod: v.fallback(MESSAGE, ""),
+  uid: WORD,
+  volume: ifValid(MESSAGE),
   /** when the restore began, in ms since 1970 */
-  readonly since: number;
+  since: AMOUNT_OR_ZERO,
   /** a time that restores the replaced data; absent: that data is in no archive */
-  readonly before?: number | undefined;
+  before: ifValid(AMOUNT),
   /** the outcome in words */
-  readonly message?: string | undefined;
-}
+  message: ifValid(MESSAGE),
+};
 
 /** The archiver checks a user's request. The group serves as usual. */
-export interface Checking extends Common {
-  readonly step: "checking";
-}
+const CHECKING = fields({ ...COMMON, step: v.literal("checking") });
+export type Checking = Read<typeof CHECKING>;
 
 /** The group has no master, and one pod loads the replay. */
-export interface Playing extends Common {
-  readonly step: "playing";
+const PLAYING = fields({
+  ...COMMON,
+  step: v.literal("playing"),
   /** absent: version 0.1 wrote the record */
-  readonly phase: Phase | undefined;
+  phase: ifValid(v.picklist(PHASES)),
   /** the replication ID of the data that the other pods keep meanwhile; absent: the group had no data */
-  readonly kept?: string | undefined;
-  /** the data is recorded, and its last writes must reach the archive before it is replaced */
-  readonly mustFlush?: true | undefined;
+  kept: v.optional(WORD),
   /** in the phase "promote": the replication ID of the replay */
-  readonly played?: string | undefined;
-}
+  played: v.optional(WORD),
+  /** the data is recorded, and its last writes must reach the archive before it is replaced */
+  mustFlush: ifValid(v.literal(true)),
+});
+export type Playing = Read<typeof PLAYING>;
 
-/** The group is a read-only copy of its source, until a user promotes it. */
-export interface Following extends Common {
-  readonly step: "following";
-  /** the replication ID of the last replay that has caught up */
-  readonly played?: string | undefined;
-}
+/**
+ * The group is a read-only copy of its source, until a user promotes it. `played` is the replication ID of the last replay that
+ * has caught up. Version 0.1 wrote it as `kept`.
+ */
+const FOLLOWING = v.pipe(
+  fields({ ...COMMON, step: v.literal("following"), played: v.optional(WORD), kept: v.optional(WORD) }),
+  v.transform(({ kept, played = kept, ...record }) => ({ ...record, played })),
+);
+export type Following = Read<typeof FOLLOWING>;
 
 /** The replay has failed, and the data from before comes back. */
-export interface Undoing extends Common, Pick<Playing, "kept"> {
-  readonly step: "undoing";
-}
+const UNDOING = fields({ ...COMMON, step: v.literal("undoing"), kept: v.optional(WORD) });
+export type Undoing = Read<typeof UNDOING>;
 
 /** The outcome. It stays until the next restore. */
-export interface Ended extends Common {
-  readonly step: "done" | "failed";
-}
+const ENDED = fields({ ...COMMON, step: v.picklist(["done", "failed"]) });
+export type Ended = Read<typeof ENDED>;
 
 /** One patch removes a request and writes this record. So a new leader of the handlers continues the restore. */
-export type Restoration = Checking | Playing | Following | Undoing | Ended;
-
-/** Whether the group must have no master now. No other policy may then choose one: a pod may have part of a replay. */
-export const keepsMasterless = (restoration: Pick<Restoration, "step"> | undefined): boolean =>
-  restoration?.step === "playing" || restoration?.step === "following" || restoration?.step === "undoing";
-
-export const isRunning = (restoration: Pick<Restoration, "step"> | undefined): boolean =>
-  restoration?.step === "checking" || keepsMasterless(restoration);
+const RESTORATION = v.union([ENDED, CHECKING, PLAYING, FOLLOWING, UNDOING]);
+export type Restoration = Read<typeof RESTORATION>;
 
 const MAX_LENGTH = 8192;
 
 /** Returns undefined if the annotation is missing or invalid. */
-export function parseRestoration(text: string | undefined): Restoration | undefined {
-  const fields = text === undefined || text.length > MAX_LENGTH ? undefined : jsonFields(text);
-  const [step, source] = [ifOneOf(STEPS, fields?.step), ifOneOf(SOURCES, fields?.source)];
-  if (fields === undefined || step === undefined || source === undefined || word(fields.id) === "") return undefined;
-  const common: Common = {
-    id: word(fields.id),
-    request: message(fields.request),
-    source,
-    time: amount(fields.time),
-    history: word(fields.history) || undefined,
-    pod: message(fields.pod) ?? "",
-    uid: word(fields.uid),
-    volume: message(fields.volume),
-    since: amount(fields.since) ?? 0,
-    before: amount(fields.before),
-    message: message(fields.message),
-  };
-  const [kept, played] = [fields.kept, fields.played].map((id) => (id === undefined ? undefined : word(id)));
-  switch (step) {
-    case "playing":
-      return {
-        ...common,
-        step,
-        phase: ifOneOf(PHASES, fields.phase),
-        kept,
-        played,
-        mustFlush: fields.mustFlush === true || undefined,
-      };
-    case "following":
-      // Version 0.1 wrote this ID as `kept`.
-      return { ...common, step, played: played ?? kept };
-    case "undoing":
-      return { ...common, step, kept };
-    default:
-      return { ...common, step };
-  }
-}
+export const parseRestoration = (text: string | undefined): Restoration | undefined => readJson(RESTORATION, text, MAX_LENGTH);

@@ -138,3 +138,12 @@ export function withoutLongValues(
   });
   return { text: done + text.slice(from), values: all - removed, hasLongKey };
 }
+
+/** Like `parseJson`, but returns undefined for a text that is missing or no JSON. */
+export function jsonIn(text: string | undefined): unknown {
+  try {
+    return text === undefined ? undefined : parseJson(text);
+  } catch {
+    return undefined;
+  }
+}

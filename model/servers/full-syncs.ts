@@ -1,4 +1,6 @@
 /** The types with which redis-ha watches what a full copy costs the server that sends it (docs/design/data.md). */
+import * as v from "valibot";
+import { fields, matching, type Read } from "../limits/schema.ts";
 
 /** The part of INFO that says what a copy costs. A value is 0 if the server does not report it. */
 export interface CopyLoad {
@@ -77,16 +79,11 @@ export interface Postponement {
 
 export type Settings = Readonly<Record<string, string>>;
 
-/** A setting that redis-ha has changed on the server with this run ID. */
-export interface Tuned {
-  readonly setting: string;
-  readonly runId: string;
-  /** the user's value */
-  readonly was: string;
-  readonly is: string;
-  /** how often redis-ha has run CONFIG SET for it */
-  readonly sets: number;
-}
+const WORDS = matching(/^[\w -]{0,100}$/);
+
+/** A setting that redis-ha has changed on the server with this run ID. `was` is the user's value. `sets` counts the CONFIG SETs. */
+export const TUNED = fields({ setting: WORDS, runId: WORDS, was: WORDS, is: WORDS, sets: v.pipe(v.number(), v.safeInteger()) });
+export type Tuned = Read<typeof TUNED>;
 
 /** The annotation MARK.tuning, by which a new leader tells redis-ha's values from the user's. */
 export type Tuning = readonly Tuned[];

@@ -4,7 +4,7 @@
  */
 
 import { ENV, INJECTED, REDIS_PORT } from "../names.ts";
-import { formatDuration } from "./duration.ts";
+import { formatDuration, UNIT_MS } from "./duration.ts";
 
 /** A folder in an S3 store, from `s3://BUCKET/PATH?OPTION=VALUE&…`. */
 export interface StoreLocation {
@@ -64,8 +64,6 @@ export const follows = ({ from, fromFollow }: ArchiveSettings): boolean =>
 /** The Secret with the credentials for `from`. Those of a store are never sent to a Redis. */
 export const sourceSecret = ({ from, fromSecret, archiveSecret }: ArchiveSettings): string | undefined =>
   from === undefined ? undefined : (fromSecret ?? (from.kind === "s3" ? archiveSecret : undefined));
-
-const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const;
 
 export const RETENTION = { defaultMs: 7 * UNIT_MS.d, minimumMs: UNIT_MS.m, maximumMs: 3_650 * UNIT_MS.d } as const;
 

@@ -3,7 +3,7 @@
  * setting.
  */
 
-const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
+export const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 } as const;
 
 /** The longest duration that a setting accepts. A longer duration probably has the wrong unit. */
 export const MAX_DURATION_MS = 24 * UNIT_MS.h;

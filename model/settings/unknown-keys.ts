@@ -1,7 +1,8 @@
 /** Warns about unknown or misplaced keys with the prefix of redis-ha. */
 
+import { distance } from "fastest-levenshtein";
 import { ANNOTATION, IN_SYNC_GATE, LABEL, MARK, POOL, PREFIX, REPAIR, REQUEST } from "../names.ts";
-import { editDistance, nearestName } from "../text/nearest.ts";
+import { nearestName } from "../text/nearest.ts";
 
 const PLANNED: readonly string[] = [`${PREFIX}preferred-node`];
 const WRITTEN_BY_USERS: readonly string[] = Object.values(ANNOTATION);
@@ -63,7 +64,7 @@ export function keysWithMistypedPrefix(annotations: StringMap): string[] {
     !key.startsWith(PREFIX) && key.indexOf("/") <= MAX_PREFIX_LENGTH && WRITTEN_BY_USERS.includes(withOwnPrefix(key));
   const resembles = (key: string): boolean => {
     const prefix = lettersOf(key.slice(0, key.indexOf("/") + 1));
-    return prefix.startsWith("redisha") || editDistance(prefix, lettersOf(PREFIX)) <= 2;
+    return prefix.startsWith("redisha") || distance(prefix, lettersOf(PREFIX)) <= 2;
   };
   return Object.keys(annotations).filter(namesSetting).slice(0, MAX_KEYS).filter(resembles);
 }

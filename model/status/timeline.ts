@@ -2,6 +2,10 @@
  * A timeline lists the steps of one change of master with their times. This file also encodes and decodes the
  * annotation of the master Service that stores the latest timelines.
  */
+import * as v from "valibot";
+import { matching, type Read, readJson, validItems } from "../limits/schema.ts";
+
+const KINDS = ["failover", "handover", "recovery", "bootstrap", "sentinel"] as const;
 
 export interface TimelineStep {
   readonly step: string;
@@ -10,7 +14,7 @@ export interface TimelineStep {
 }
 
 export interface Timeline {
-  readonly kind: "failover" | "handover" | "recovery" | "bootstrap" | "sentinel";
+  readonly kind: (typeof KINDS)[number];
   readonly cause: string;
   /** ISO time */
   readonly startedAt: string;
@@ -31,15 +35,11 @@ const CAUSE_LENGTH = 240;
 /** The maximum number of steps to read of one timeline. Real timelines have fewer, but a tenant can forge many more. */
 const MAX_STEPS = 24;
 
-const KINDS: ReadonlySet<string> = new Set<Timeline["kind"]>(["failover", "handover", "recovery", "bootstrap", "sentinel"]);
-const isKind = (text: unknown): text is Timeline["kind"] => typeof text === "string" && KINDS.has(text);
-
-/**
- * Whether the text is a time as `Date.toISOString` writes it. The pattern is needed because `Date.parse` accepts almost
- * any text that contains a number.
- */
-export const isTime = (text: string): boolean =>
-  /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(text) && Number.isFinite(Date.parse(text));
+/** A time as `Date.toISOString` writes it. The pattern is needed because `Date.parse` accepts almost any text with a number. */
+export const ISO_TIME = v.pipe(
+  matching(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/),
+  v.check((text) => Number.isFinite(Date.parse(text))),
+);
 
 /** Joins the lists: newest first, without duplicates, at most TIMELINES. */
 export function mergeTimelines(...lists: readonly (readonly Timeline[])[]): Timeline[] {
@@ -64,28 +64,16 @@ export function packTimelines(list: readonly Timeline[]): string {
   return JSON.stringify(packed);
 }
 
-/** Reads what packTimelines wrote, and leaves out invalid entries. */
-export function unpackTimelines(text: string | undefined): Timeline[] {
-  // A person can write any text of up to 256 KiB into the annotation.
-  if (text === undefined || text.length > TIMELINES_BYTES) return [];
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return Array.isArray(parsed) ? parsed.slice(0, TIMELINES).flatMap((one) => unpack(one) ?? []) : [];
-  } catch {
-    return [];
-  }
-}
+const PACKED = v.tupleWithRest([v.picklist(KINDS), ISO_TIME, v.string(), v.string(), v.string(), v.string()], v.unknown());
+const ALL_PACKED = validItems(v.pipe(PACKED, v.transform(unpack)), 0, TIMELINES);
 
-function unpack(one: unknown): Timeline | undefined {
-  if (!Array.isArray(one)) return undefined;
-  const [kind, ...rest] = one as unknown[];
-  const [startedAt, from, to, outcome, cause] = rest.slice(0, 5).map((value) => (typeof value === "string" ? value : undefined));
-  if (!isKind(kind) || startedAt === undefined || !isTime(startedAt) || from === undefined || to === undefined) return undefined;
-  if (outcome === undefined || cause === undefined) return undefined;
-  const steps: TimelineStep[] = [];
-  for (let index = 5; index + 1 < rest.length && steps.length < MAX_STEPS; index += 2) {
-    const [step, ms] = [rest[index], rest[index + 1]];
-    if (typeof step === "string" && typeof ms === "number") steps.push({ step, ms });
-  }
-  return { kind, startedAt, from, to, outcome, cause, steps };
+/** Reads what packTimelines wrote, and leaves out invalid entries. A person can write any text into the annotation. */
+export const unpackTimelines = (text: string | undefined): Timeline[] => [...(readJson(ALL_PACKED, text, TIMELINES_BYTES) ?? [])];
+
+function unpack([kind, startedAt, from, to, outcome, cause, ...rest]: Read<typeof PACKED>): Timeline {
+  const steps = rest.flatMap((step, index) => {
+    const ms = rest[index + 1];
+    return index % 2 === 0 && typeof step === "string" && typeof ms === "number" ? [{ step, ms }] : [];
+  });
+  return { kind, startedAt, from, to, outcome, cause, steps: steps.slice(0, MAX_STEPS) };
 }

@@ -2,6 +2,8 @@
  * The annotation MARK.joined: when each claim last ran beside a master. A claim with the same name that was created
  * later is another volume, whose data did not come from the group (docs/design/data.md). Pure.
  */
+import * as v from "valibot";
+import { validEntries } from "../limits/schema.ts";
 
 /** The record has at most this many claims, whatever a tenant writes. */
 const MAX_CLAIMS = 64;
@@ -14,8 +16,7 @@ export const MAX_JOINED_LENGTH = MAX_CLAIMS * 280;
 
 /** Returns undefined if the value has no usable entry. */
 export function asJoinedClaims(value: unknown): JoinedClaims | undefined {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
-  const entries = Object.entries(value).filter((entry): entry is [string, number] => Number.isSafeInteger(entry[1]));
+  const entries = validEntries(v.pipe(v.number(), v.safeInteger()), value);
   return entries.length === 0 ? undefined : new Map(entries.slice(0, MAX_CLAIMS));
 }
 

@@ -1,6 +1,9 @@
 /** The pool of claims from which the pods of a Deployment with one claim get their own (docs/design/data.md). Pure. */
+
+import * as v from "valibot";
 import type { PersistentVolumeClaim, Pod } from "../../kube/types.ts";
-import { parseJson } from "../limits/long-values.ts";
+import { jsonIn } from "../limits/long-values.ts";
+import { fields, ifValid, type Read, read, validItems } from "../limits/schema.ts";
 import { MAX_NAME_LENGTH, POOL } from "../names.ts";
 
 /** What the handlers keep in the annotation POOL.record of the siblings. */
@@ -24,11 +27,12 @@ export interface PoolRecord {
   readonly annotations?: string;
 }
 
-export interface Attachment {
-  readonly node: string;
+const ATTACHMENT = fields({
+  node: v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH)),
   /** when its pod was first found gone from that node, in ms since 1970; absent: the pod is there */
-  readonly freedAt?: number;
-}
+  freedAt: ifValid(v.number()),
+});
+export type Attachment = Read<typeof ATTACHMENT>;
 
 export interface Pool {
   /** the claim that the pod template names */
@@ -44,6 +48,7 @@ export interface Pool {
 
 /** A pool has at most this many claims, whatever a tenant asks for. */
 export const MAX_CLAIMS = 64;
+const CLAIM_NAMES = validItems(v.string(), 0, MAX_CLAIMS);
 
 /**
  * The original of a template whose data volume is inline, such as a `hostPath`. No claim has this name. It gives the siblings
@@ -79,11 +84,9 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
   );
   const [text] = siblingsOf({ claims }).flatMap((name) => claims.get(name)?.metadata?.annotations?.[POOL.record] ?? []);
   if (text === undefined) return { original, claims, record: { current: [original], used: [original] } };
-  const stored = fieldsOf(text);
-  const list = (value: unknown): string[] =>
-    Array.isArray(value) ? value.slice(0, MAX_CLAIMS).filter((one) => typeof one === "string") : [];
+  const stored: Record<string, unknown> = Object(jsonIn(text));
   const existing = (value: unknown): string[] =>
-    list(value).filter((name) => claims.has(name) || (name === original && isInline(original)));
+    v.parse(CLAIM_NAMES, value).filter((name) => claims.has(name) || (name === original && isInline(original)));
   // An original that was deleted and created again has none of the group's data. It is empty, or restored by the user.
   const isReplaced = stored.uid !== claims.get(original)?.metadata?.uid && !areAllRestored(stored.siblingUids, claims);
   const current = existing(stored.current).filter((name) => name !== original || !isReplaced);
@@ -91,8 +94,8 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
     current,
     used: existing(stored.used),
     offer: existing([stored.offer])[0],
-    attached: entriesOf(stored.attached, claims, attachmentOf),
-    zoneLostAt: entriesOf(stored.zoneLostAt, claims, (value) => (typeof value === "number" ? value : undefined)),
+    attached: entriesOf(stored.attached, claims, ATTACHMENT),
+    zoneLostAt: entriesOf(stored.zoneLostAt, claims, v.number()),
     sharingFolder: existing(stored.sharingFolder),
   };
   const wasReplaced = (isReplaced || stored.replaced === true) && claims.has(original);
@@ -101,7 +104,7 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
 
 /** A backup tool creates all claims anew, with their annotations. The record then describes them as it did their sources. */
 function areAllRestored(storedUids: unknown, claims: Pool["claims"]): boolean {
-  const recorded = Object.entries(entriesOf(storedUids, claims, (uid) => uid));
+  const recorded = Object.entries(entriesOf(storedUids, claims, v.unknown()));
   const isRestored = ([name, uid]: [string, unknown]): boolean => {
     const metadata = claims.get(name)?.metadata;
     return metadata?.uid !== uid && metadata?.annotations?.[POOL.record] !== undefined;
@@ -128,30 +131,18 @@ export const poolRecordText = (
   });
 
 /** The valid entries of a stored map by claim. */
-function entriesOf<T>(stored: unknown, claims: Pool["claims"], read: (value: unknown) => T | undefined): Record<string, T> {
-  return byClaim(claims.keys(), (claim) => (Object.hasOwn(Object(stored), claim) ? read(Object(stored)[claim]) : undefined));
+function entriesOf<T>(stored: unknown, claims: Pool["claims"], entry: v.GenericSchema<unknown, T>): Record<string, T> {
+  return byClaim(claims.keys(), (claim) =>
+    Object.hasOwn(Object(stored), claim) ? read(entry, Object(stored)[claim]) : undefined,
+  );
 }
 
-/** A map with an entry for each claim for which `read` has a value. */
-export function byClaim<T>(claims: Iterable<string>, read: (claim: string) => T | undefined): Record<string, T> {
+/** A map with an entry for each claim for which `entryOf` has a value. */
+export function byClaim<T>(claims: Iterable<string>, entryOf: (claim: string) => T | undefined): Record<string, T> {
   const map: Record<string, T> = Object.create(null);
   for (const claim of claims) {
-    const value = read(claim);
+    const value = entryOf(claim);
     if (value !== undefined) map[claim] = value;
   }
   return map;
-}
-
-function attachmentOf(value: unknown): Attachment | undefined {
-  const { node, freedAt }: Record<string, unknown> = Object(value);
-  if (typeof node !== "string" || node.length > MAX_NAME_LENGTH) return undefined;
-  return typeof freedAt === "number" ? { node, freedAt } : { node };
-}
-
-function fieldsOf(text: string): Record<string, unknown> {
-  try {
-    return Object(parseJson(text));
-  } catch {
-    return {};
-  }
 }

@@ -2,7 +2,8 @@
 
 import { serviceFact } from "../../handlers/observe/services/service-fact.ts";
 import type { Service } from "../../kube/types.ts";
-import { isRunning, parseRestoration } from "../../model/archive/restore.ts";
+import { parseRestoration } from "../../model/archive/restore.ts";
+import { isRunning } from "../../model/archive/states.ts";
 import type { MasterRecord } from "../../model/facts.ts";
 import { ANNOTATION, MARK, masterServiceName, REDIS_PORT, REQUEST, SECRET_KEY, secretName } from "../../model/names.ts";
 import { maxLagDefaultS } from "../../model/settings/settings.ts";

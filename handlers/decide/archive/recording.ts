@@ -1,6 +1,6 @@
 /** Makes one archiver record, beside a replica if it can, and reports what keeps writes from the archive. */
 
-import { isRunning } from "../../../model/archive/restore.ts";
+import { isRunning } from "../../../model/archive/states.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { isRecording, type RedisMember, redisUp, sameAddress } from "../../../model/members.ts";
 import type { Action, Notice } from "../../../model/plan.ts";

@@ -1,12 +1,11 @@
 import {
   type Checking,
-  isRunning,
-  keepsMasterless,
   type Playing,
   parseRestoreRequest,
   RESTORE_WORD,
   type Restoration,
 } from "../../../model/archive/restore.ts";
+import { isRunning, keepsMasterless } from "../../../model/archive/states.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   isRecording,

@@ -1,7 +1,7 @@
 /** Before `adopt`, `bootstrap` or `recover` makes a master: looks up which data the group starts with (start-table.ts). */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
-import { isRunning } from "../../../model/archive/restore.ts";
+import { isRunning } from "../../../model/archive/states.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { isRecording } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";

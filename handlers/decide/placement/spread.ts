@@ -1,7 +1,7 @@
 /** Reports what the group would not survive, and evicts a pod whose replacement would make the group safer. */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
-import { isRunning } from "../../../model/archive/restore.ts";
+import { isRunning } from "../../../model/archive/states.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { masterMayBeChanging } from "../../../model/members.ts";
 import { ANNOTATION } from "../../../model/names.ts";

@@ -1,5 +1,8 @@
 /** The annotation MARK.tuning: the settings for full syncs that redis-ha has changed (docs/design/data.md). Pure. */
-import type { Tuned, Tuning } from "../../../model/servers/full-syncs.ts";
+
+import * as v from "valibot";
+import { validItems } from "../../../model/limits/schema.ts";
+import { TUNED, type Tuned, type Tuning } from "../../../model/servers/full-syncs.ts";
 
 /** How many servers' changes the record keeps for each setting. An adoption changes two at the same time. */
 const KEPT_SERVERS = 3;
@@ -13,11 +16,5 @@ export function withChange(tuning: Tuning, change: Omit<Tuned, "sets">): Tuning 
   return [{ ...change, sets }, ...ofOthers, ...tuning.filter((one) => !ofSetting.includes(one))];
 }
 
-const isWords = (value: unknown): boolean => typeof value === "string" && /^[\w -]{0,100}$/.test(value);
-
 /** Leaves out malformed entries, because a tenant can write the annotation too. */
-export const asTuning = (value: unknown): Tuning =>
-  (Array.isArray(value) ? value : []).flatMap((entry): Tuned[] => {
-    const { setting, runId, was, is, sets } = entry ?? {};
-    return [setting, runId, was, is].every(isWords) && Number.isSafeInteger(sets) ? [{ setting, runId, was, is, sets }] : [];
-  });
+export const asTuning = (value: unknown): Tuning => v.parse(validItems(TUNED), value);

@@ -1,7 +1,8 @@
 /** Opens and closes the connections (links) to the pods of one group, and reads the facts from their servers. */
 
 import { ARCHIVER_PORT } from "../../../model/archive/archiver.ts";
-import { isRunning, type Restoration } from "../../../model/archive/restore.ts";
+import type { Restoration } from "../../../model/archive/restore.ts";
+import { isRunning } from "../../../model/archive/states.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { Address, MemberFact, OutsiderFact, PodFact, SentinelFact } from "../../../model/facts.ts";
 import { sizeOf } from "../../../model/limits/size.ts";

@@ -1,6 +1,5 @@
 /** Renders the card "Archive": how far the archive reaches, and its time line. */
-import { keepsMasterless } from "../../../model/archive/restore.ts";
-import { isBehind } from "../../../model/status/status.ts";
+import { isBehind, keepsMasterless } from "../../../model/archive/states.ts";
 import { MARK_WORD, type Mark, timeLine } from "../content/archive.ts";
 import { absolute, bytes } from "../content/format.ts";
 import type { GroupDetail } from "../wire.ts";

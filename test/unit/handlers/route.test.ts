@@ -8,14 +8,16 @@ import { route, writeRoute } from "../../../handlers/act/route-service.ts";
 import { decide } from "../../../handlers/decide/decide.ts";
 import { selectorPatch } from "../../../handlers/decide/rules/master-selector.ts";
 import { masterRecordOf } from "../../../handlers/decide/rules/route-patch.ts";
-import { asRecord, serviceFact } from "../../../handlers/observe/services/service-fact.ts";
+import { serviceFact } from "../../../handlers/observe/services/service-fact.ts";
 import type { Kube } from "../../../kube/client.ts";
 import { KubeError } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
 import type { MasterRecord, PodFact } from "../../../model/facts.ts";
+import { read } from "../../../model/limits/schema.ts";
 import { freshMemory } from "../../../model/memory.ts";
 import { HISTORY_LENGTH, LABEL, MARK } from "../../../model/names.ts";
+import { MASTER_RECORD } from "../../../model/status/master-record.ts";
 import { expand, type Situation } from "../../scenarios/expand.ts";
 
 const facts = expand({ redis: { a: "replica b 1000", b: "master 1000" }, pods: { b: "volume=data-b" } });
@@ -319,7 +321,7 @@ test("a failover by Sentinel has its cause and duration in the history, also if 
   await route({ ...contextOf(api), leading: () => false }, { ...action, previous: undefined, since: steadyNow() - 16_000 });
   // A later epoch rewrites the record of the same master.
   await writeRoute(contextOf(api), pod("b"), 9, "MasterRouted", "h3");
-  const records = [api.stored.record, ...api.stored.history].flatMap((one) => asRecord(one) ?? []);
+  const records = [api.stored.record, ...api.stored.history].flatMap((one) => read(MASTER_RECORD, one) ?? []);
   const [change] = changes([], records);
   const cause = "master a was deleted, and the sentinels named b as the new master";
   expect(change).toMatchObject({ from: "a", to: "b", kind: "sentinel", cause });
@@ -328,8 +330,8 @@ test("a failover by Sentinel has its cause and duration in the history, also if 
 
 test("a malformed cause or duration is left out of a record", () => {
   const record = masterRecordOf(pod("b"), 8, "MasterRouted", "h", THEN);
-  expect(asRecord({ ...record, cause: "\u001b[2J", tookMs: -1 })).toEqual(record);
-  expect(asRecord({ ...record, cause: "x".repeat(241), tookMs: "5" })).toEqual(record);
+  expect(read(MASTER_RECORD, { ...record, cause: "\u001b[2J", tookMs: -1 })).toEqual(record);
+  expect(read(MASTER_RECORD, { ...record, cause: "x".repeat(241), tookMs: "5" })).toEqual(record);
 });
 
 test("a first master is timed from its choice", () => {

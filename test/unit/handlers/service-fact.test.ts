@@ -1,8 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { recordOfAddress } from "../../../handlers/act/marks.ts";
-import { asRecord, serviceFact } from "../../../handlers/observe/services/service-fact.ts";
+import { serviceFact } from "../../../handlers/observe/services/service-fact.ts";
 import type { Service } from "../../../kube/types.ts";
+import { read } from "../../../model/limits/schema.ts";
+import { MASTER_RECORD } from "../../../model/status/master-record.ts";
 
 const RECORD = {
   pod: "a",
@@ -93,24 +95,24 @@ test.each([
   ["volume", "../a"],
   ["ip", "10.0.0.1\n"],
 ])("a record with an invalid %s (%j) is ignored; if only the volume is invalid, only the volume is ignored", (field, text) => {
-  const record = asRecord({ ...RECORD, [field]: text });
+  const record = read(MASTER_RECORD, { ...RECORD, [field]: text });
   if (field === "volume") expect(record).toEqual(RECORD);
   else expect(record).toBeUndefined();
 });
 
 test.each(["10.0.0.1", "fd00::1"])("a restored record of the master %s, whose pod is gone, can be read", (ip) => {
   const record = recordOfAddress(ip, RECORD.epoch, RECORD.since);
-  expect(asRecord(record)).toEqual(record);
+  expect(read(MASTER_RECORD, record)).toEqual(record);
 });
 
 test("a record with a reason of a newer version counts", () => {
-  expect(asRecord({ ...RECORD, reason: "MovedToAnotherZone" })).toMatchObject({ reason: "MovedToAnotherZone" });
+  expect(read(MASTER_RECORD, { ...RECORD, reason: "MovedToAnotherZone" })).toMatchObject({ reason: "MovedToAnotherZone" });
 });
 
 test("no value in an annotation causes an exception, and each record has an epoch", () => {
   fc.assert(
     fc.property(fc.oneof(fc.anything(), fc.record({ pod: fc.anything(), uid: fc.anything(), epoch: fc.anything() })), (value) => {
-      const record = asRecord(value);
+      const record = read(MASTER_RECORD, value);
       if (record !== undefined) expect(typeof record.epoch).toBe("number");
     }),
   );

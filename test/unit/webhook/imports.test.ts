@@ -5,8 +5,7 @@ import { expect, test } from "vitest";
 
 const FOLDER = join(import.meta.dirname, "../../../webhook");
 /** The modules that the webhook may import, besides its own files and the model. */
-const ALLOWED =
-  /^(fastify|pino|prom-client|typebox(\/schema)?|commander|node:(buffer|crypto|https|stream|timers\/promises|tls))$/;
+const ALLOWED = /^(fastify|pino|prom-client|valibot|commander|node:(buffer|crypto|https|stream|timers\/promises|tls))$/;
 
 test("no call to anything else during an admission: the webhook imports only its own files, the model and a few known modules", () => {
   const files = readdirSync(FOLDER, { recursive: true }).map(String);
