@@ -10,6 +10,8 @@ interface Locked {
   readonly version: string;
   readonly integrity?: string;
   readonly dependencies?: Fields;
+  /** only of the project. The bundled libraries are among them, so that nobody installs them beside the bundle */
+  readonly devDependencies?: Fields;
   readonly optionalDependencies?: Fields;
   readonly peerDependencies?: Fields;
 }
@@ -62,8 +64,8 @@ function folderOf(name: string, importer: string): string {
 }
 
 function dependenciesOf({ folder }: BundledPackage, among: readonly BundledPackage[]): string[] {
-  const locked = LOCKED[folder];
-  const names = Object.keys({ ...locked?.dependencies, ...locked?.optionalDependencies, ...locked?.peerDependencies });
+  const { dependencies, devDependencies, optionalDependencies, peerDependencies } = LOCKED[folder] ?? {};
+  const names = Object.keys({ ...dependencies, ...devDependencies, ...optionalDependencies, ...peerDependencies });
   const folders = names.map((name) => folderOf(name, folder));
   return among.filter((other) => folders.includes(other.folder)).map(idOf);
 }

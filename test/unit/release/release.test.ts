@@ -49,6 +49,14 @@ test("in the SBOM, a package depends on the version that Node loads for it", () 
   expect(dependsOn).toEqual([idAt("tsyringe/node_modules/tslib")]);
 });
 
+test("the package installs no library, and its SBOM names the bundled ones but no tool", () => {
+  expect(manifest).not.toHaveProperty("dependencies");
+  const { dependencies } = JSON.parse(read(SBOM)) as { dependencies: { ref: string; dependsOn: string[] }[] };
+  const direct = dependencies.find(({ ref }) => ref === idOf(manifest))?.dependsOn;
+  expect(direct).toContain(`fastify@${manifest.devDependencies.fastify}`);
+  expect(direct).not.toContain(`vitest@${manifest.devDependencies.vitest}`);
+});
+
 test("two versions of a package are two packages; scoped names have two parts", () => {
   const files = ["cli/main.ts", "node_modules/ajv/node_modules/fast-uri/index.js", "node_modules/fast-uri/index.js"];
   const inputs = Object.fromEntries([...files, "node_modules/@peculiar/x509/build/a.js"].map((file) => [file, {}])) as never;
