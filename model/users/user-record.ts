@@ -32,9 +32,9 @@ export type Origin = Readonly<Read<typeof ORIGIN>>;
 
 /** Its `rules` are those that a server makes of the line. */
 const DECLARATION = v.strictObject({
-  ...PRINTED,
   /** the checksum of the line, UNDECLARED, or a text that begins with UNREPORTED */
   line: v.string(),
+  ...PRINTED,
   origin: ORIGIN,
   /** false: a client may have changed the rules before they were first read */
   isCertain: v.boolean(),

@@ -19,7 +19,7 @@ test("each npm script and each suite that a page, the workflow or package.json n
   const scripts = named(/npm run (?:--silent )?([a-z][a-z:-]*)/g);
   const suites = named(/suite(?: --|\.ts) ([a-z][a-z-]*)/g);
   expect(scripts).toContain("demo");
-  expect(suites).toContain("crash");
+  expect(suites).toContain("release");
   expect(scripts.filter((name) => !(name in manifest.scripts))).toEqual([]);
   expect(suites.filter((name) => !(name in SUITES))).toEqual([]);
 });
