@@ -1417,14 +1417,6 @@ spec:
           - CREATE
           - UPDATE
       - apiGroups:
-          - discovery.k8s.io
-        apiVersions:
-          - v1
-        resources:
-          - endpointslices
-        operations:
-          - DELETE
-      - apiGroups:
           - apps
         apiVersions:
           - v1

@@ -25,7 +25,7 @@ rules:
     verbs: [patch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
-    verbs: [list, watch, delete]
+    verbs: [list, watch]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, patch]
