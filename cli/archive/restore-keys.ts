@@ -138,6 +138,10 @@ function* batchesOf(keys: readonly Key[]): Generator<Key[]> {
 }
 
 const OK = '"OK"';
+/** If the master's container or node ends while input waits for it, the API server keeps the connection open. */
+const SILENCE_MS = 20_000;
+/** Each piece that the pod takes is a sign of life, also within one large value. */
+const PIECE_BYTES = 256 * 1024;
 
 /** @throws Problem at the first error, unless it says that a client has written the key meanwhile */
 async function send(
@@ -146,13 +150,19 @@ async function send(
   onReply: (reply: string) => void,
 ): Promise<void> {
   let [unanswered, rest] = [0, ""];
+  const silent = new AbortController();
+  const watchdog = setTimeout(() => unanswered > 0 && silent.abort(new Error(`no reply for ${SILENCE_MS / 1000} s`)), SILENCE_MS);
   async function* stdin(): AsyncGenerator<Buffer> {
     for await (const lines of commands) {
       unanswered += lines.split("\n").length;
-      yield Buffer.from(`${lines}\n`);
+      for (let left = Buffer.from(`${lines}\n`); left.length > 0; left = left.subarray(PIECE_BYTES)) {
+        watchdog.refresh();
+        yield left.subarray(0, PIECE_BYTES);
+      }
     }
   }
   const stdout = (piece: Buffer): void => {
+    watchdog.refresh();
     const lines = (rest + piece).split("\n");
     rest = lines.pop() ?? "";
     for (const reply of lines) {
@@ -162,10 +172,13 @@ async function send(
     }
   };
   const place = placeOf(master.pod, master.redis.name);
-  const why = await runInShell(target, place, clientAsSystem("--csv"), { stdin: stdin(), stdout, signal }).then(
-    ({ code, errors }) => (code === 0 && unanswered === 0 ? undefined : lastLines(errors) || "it has ended"),
-    (error: Error) => (signal.aborted || error instanceof Problem ? Promise.reject(error) : error.message),
-  );
+  const streams = { stdin: stdin(), stdout, signal: AbortSignal.any([signal, silent.signal]) };
+  const why = await runInShell(target, place, clientAsSystem("--csv"), streams)
+    .then(
+      ({ code, errors }) => (code === 0 && unanswered === 0 ? undefined : lastLines(errors) || "it has ended"),
+      (error: Error) => (signal.aborted || error instanceof Problem ? Promise.reject(error) : error.message),
+    )
+    .finally(() => clearTimeout(watchdog));
   if (why !== undefined)
     throw new Problem(`pod ${master.name} has not taken all commands: ${why}\nWhen the group has a master, ${AGAIN}`);
 }
