@@ -1,6 +1,6 @@
 /** Finds which of several restarted servers has the freshest data (docs/design/data.md). Pure. */
-import type { GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../../model/facts.ts";
-import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp } from "../../../model/members.ts";
+import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../../model/facts.ts";
+import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp, sentinelsReaching } from "../../../model/members.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { RECOVERY } from "../../../model/timing.ts";
 
@@ -14,7 +14,10 @@ export function isLastMaster({ member }: RedisMember, record: MasterRecord): boo
  * result has no pod UID and no volume. The ranking then does not prefer the replaced master.
  */
 export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterRecord {
-  const isReplaced = monitoring(facts).some(({ master }) => master.configEpoch > record.epoch && master.address.ip !== record.ip);
+  const isReplaced = monitoring(facts).some(
+    ({ master: { configEpoch, address } }) =>
+      configEpoch > record.epoch && address.ip !== record.ip && !isElectedStranger(facts, record, address),
+  );
   if (!isReplaced) return record;
   const { volume: _, replid = "", ...rest } = record;
   // Clear the stale replication ID too. The ranking prefers servers with that ID, so old data could beat a snapshot of
@@ -22,6 +25,18 @@ export function unlessReplaced(facts: GroupFacts, record: MasterRecord): MasterR
   // offsets, so they can still be compared.
   const isContinued = redisUp(facts).some(({ redis }) => redis.replid2 === replid);
   return { ...rest, uid: "", replid: isContinued ? replid : "" };
+}
+
+/**
+ * After an outage, Sentinel can elect another application's Redis at a replica's former address. A real successor may have had
+ * that address too, but then its files are newer than the last master's by at least `down-after`.
+ */
+function isElectedStranger(facts: GroupFacts, record: MasterRecord, address: Address): boolean {
+  const answers = sentinelsReaching(facts, address).some(({ sentinel }) => sentinel.master !== undefined);
+  if (!answers || facts.members.some(({ pod }) => pod.ip === address.ip)) return false;
+  const up = redisUp(facts);
+  const last = up.find((one) => isLastMaster(one, record));
+  return last === undefined || up.every((one) => fileTime(one) < fileTime(last) + facts.settings.downAfterMs);
 }
 
 /** Returns the last modification time of the data files at server start, in ms since 1970; 0 if there was no file. */
