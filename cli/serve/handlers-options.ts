@@ -1,7 +1,7 @@
 /** From the flags of `redis-ha serve` to the options of the handlers. The simulator uses it too, and so runs what is shipped. */
 
 import { withOwnBindings } from "../../handlers/act/objects/own-bindings.ts";
-import type { HandlersOptions } from "../../handlers/manager.ts";
+import type { HandlersOptions } from "../../handlers/options.ts";
 import { handlersAccount } from "../../model/names.ts";
 import type { ServeFlags } from "./serve-flags.ts";
 
