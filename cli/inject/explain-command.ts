@@ -21,7 +21,7 @@ import { lacksPods, parseSource, readSource, type Source } from "./documents.ts"
 import { type ExplainStyle, type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { indexObjects } from "./in-files.ts";
 import { offlineContext } from "./inject-command.ts";
-import { outlookOf } from "./outlook.ts";
+import { outlookOf } from "./predict.ts";
 
 type Flags = TargetFlags & InjectFlags & ExplainStyle;
 

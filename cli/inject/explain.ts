@@ -14,9 +14,9 @@ import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
 import type { Colors } from "../terminal.ts";
 import { assumeAdoption } from "./as-adopted.ts";
 import type { Item } from "./documents.ts";
-import type { Foreseen } from "./foreseen.ts";
 import { judge, patched } from "./judge.ts";
 import { byPart, described, WHY } from "./patch-parts.ts";
+import type { Foreseen } from "./prediction.ts";
 import { uninject } from "./uninject.ts";
 
 export interface Explanation {

@@ -9,7 +9,7 @@ import type { Passing } from "../../model/status/status.ts";
 import { refusalOf, type Writes } from "../../model/status/writes.ts";
 import { CAUSES } from "../../model/timing.ts";
 import type { FoundMaster } from "../decide/find-master.ts";
-import { awaitedIn } from "../decide/placement/unrest.ts";
+import { awaitedIn } from "../decide/placement/pod-health.ts";
 
 /** With these Warnings, waiting does not help. */
 const LASTING: ReadonlySet<Reason> = new Set([

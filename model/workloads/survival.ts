@@ -110,7 +110,7 @@ export function asMoveRecord(value: unknown): MoveRecord | undefined {
   return isValid ? { times, tries, shortfall } : undefined;
 }
 
-/** Which pods do not work, and whether that will pass (handlers/decide/placement/unrest.ts). */
+/** Which pods do not work, and whether that will pass (handlers/decide/placement/pod-health.ts). */
 export interface Unrest {
   /** describes which pods exist and which end */
   readonly pods: string;

@@ -13,8 +13,8 @@ import { type Move, REASON_OF, type SpreadMemory, type Survival } from "../../..
 import { awaitsWork } from "../diagnosis/long-work.ts";
 import { type Context, NOTHING, type Policy } from "../policy.ts";
 import { helpfulMoves, type Layout, layoutOf, shortfall, works } from "./losses.ts";
+import { unrestOf } from "./pod-health.ts";
 import { survivalOf } from "./survival.ts";
-import { unrestOf } from "./unrest.ts";
 
 /** With these warnings, a new pod may not get the data, or its copy may harm the master. */
 const UNSAFE: ReadonlySet<Reason> = new Set([

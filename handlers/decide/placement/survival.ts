@@ -10,7 +10,7 @@ import { failingRoute } from "../../../model/status/failed-writes.ts";
 import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
 import type { Risk, Survival, Unrest } from "../../../model/workloads/survival.ts";
 import { fatalLosses, type Lack, type Layout, workersOf } from "./losses.ts";
-import { awaitedIn } from "./unrest.ts";
+import { awaitedIn } from "./pod-health.ts";
 
 /** With fewer nodes or zones, one of them has at least half of the votes. */
 const ENOUGH = 3;

@@ -13,8 +13,8 @@ import type { PodFact } from "../../model/facts.ts";
 import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/names.ts";
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { asObject, asString, at, type JsonObject, objects as objectsIn, stringMap } from "../../webhook/json.ts";
-import type { Foreseen } from "./foreseen.ts";
 import { type InFiles, podIn, termsOf } from "./in-files.ts";
+import type { Foreseen } from "./prediction.ts";
 
 interface Adopted {
   readonly namespace: string;

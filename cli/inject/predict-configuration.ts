@@ -5,8 +5,8 @@ import { NEEDED_COMMANDS } from "../../model/servers/needed-commands.ts";
 import { asString, field } from "../../webhook/json.ts";
 import { configFileOf, filePlaces, mountOf, type ServerInPod } from "../../webhook/pod/password-source.ts";
 import { startText } from "../../webhook/pod/plain-server.ts";
-import type { Foreseen } from "./foreseen.ts";
 import { type InFiles, keyOf } from "./in-files.ts";
+import type { Foreseen } from "./prediction.ts";
 
 export function configurationOutlook(server: ServerInPod, pod: PodFact, objects: InFiles): Foreseen[] {
   const file = configFileOf(server);

@@ -4,8 +4,8 @@ import { choosePassword } from "../../handlers/secrets/password-readings.ts";
 import { ANNOTATION, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
-import type { Foreseen } from "./foreseen.ts";
 import { type InFiles, keyOf, objectOf } from "./in-files.ts";
+import type { Foreseen } from "./prediction.ts";
 
 const NONE: Foreseen = {
   kind: "warns",

@@ -7,11 +7,11 @@ import { withHelp } from "../../model/status/causes.ts";
 import { asObject, asString, at, named } from "../../webhook/json.ts";
 import { SERVER_CHECKS, type Server } from "../../webhook/pod/server-checks.ts";
 import type { Explanation } from "./explain.ts";
-import type { Foreseen } from "./foreseen.ts";
 import type { InFiles } from "./in-files.ts";
-import { configurationOutlook } from "./outlook-configuration.ts";
-import { passwordOutlook } from "./outlook-password.ts";
-import { servicesOutlook } from "./outlook-services.ts";
+import { configurationOutlook } from "./predict-configuration.ts";
+import { passwordOutlook } from "./predict-password.ts";
+import { servicesOutlook } from "./predict-services.ts";
+import type { Foreseen } from "./prediction.ts";
 
 /** Returns undefined if the object gets no Redis pods of a group. */
 export async function outlookOf(
