@@ -8,12 +8,12 @@ import { PLAY } from "./limits.ts";
 import { FORMAT_BYTES, formatOf } from "./rdb.ts";
 import { type ReplayPlan, type Source, SourceError, type Writes } from "./source.ts";
 
-/** A moment of the source. */
-interface Goal {
+/** The end of the source's stream at one moment. A link that has reached it has all writes from before that moment. */
+interface CatchUpPoint {
   /** Tells from the place in the stream, and from the size of the last read, whether the link has reached it. */
   isReached(offset: number, readBytes: number): boolean;
-  /** why acknowledged writes may lie beyond it */
-  readonly doubt?: string | undefined;
+  /** set if the point may lack acknowledged writes; says why */
+  readonly warning?: string | undefined;
 }
 
 type Info = ReadonlyMap<string, string>;
@@ -100,7 +100,7 @@ export class RedisSource implements Source {
     finish: AbortSignal,
   ): AsyncGenerator<Writes, void> {
     let isFinal = finish.aborted;
-    let goal = await this.#now(link, isFinal, signal);
+    let point = await this.#catchUpPoint(link, isFinal, signal);
     let heardAt = performance.now();
     let received = link.offset;
     for await (const batch of withPauses(link.commands())) {
@@ -109,21 +109,23 @@ export class RedisSource implements Source {
       received += readBytes;
       position.offset = batch?.offset ?? position.offset;
       const data = batch?.segments.map((segment) => segment.data) ?? [];
-      const caughtUp = goal.isReached(position.offset, readBytes);
+      const caughtUp = point.isReached(position.offset, readBytes);
       const isStalled = isFinal && !caughtUp && !batch && performance.now() - heardAt >= PLAY.stalledMs;
-      const error = isStalled ? `${this.#name} has not sent the last writes of its master` : goal.doubt;
+      const error = isStalled ? `${this.#name} has not sent the last writes of its master` : point.warning;
       yield { data, caughtUp, error, last: data.length > 0 ? { at: Date.now(), ...position } : undefined };
       if (isStalled || (isFinal && caughtUp)) return;
       if (batch || !isFinal) heardAt = performance.now();
-      if (!isFinal && finish.aborted) [isFinal, goal] = [true, await this.#now(link, true, signal)];
+      if (isFinal || !finish.aborted) continue;
+      isFinal = true;
+      point = await this.#catchUpPoint(link, isFinal, signal);
     }
   }
 
   /**
-   * The present moment of the source. A user that may only replicate cannot ask for the offset.
-   * @param isFinal the moment must cover every acknowledged write. The source may be a replica that lags, so its master is asked
+   * Asks the source where its stream ends now.
+   * @param isFinal the point must cover every acknowledged write. The source may be a replica that lags, so its master is asked
    */
-  async #now(link: Link, isFinal: boolean, signal: AbortSignal): Promise<Goal> {
+  async #catchUpPoint(link: Link, isFinal: boolean, signal: AbortSignal): Promise<CatchUpPoint> {
     const own = await infoOf(this.#endpoint(), "replication", signal).catch((error: unknown) => {
       if (error instanceof LinkError && error.problem !== "unreachable") return undefined;
       throw error;
@@ -131,16 +133,11 @@ export class RedisSource implements Source {
     const asksMaster = isFinal && own?.get("role") === "slave";
     const master = asksMaster ? await this.#masterOf(own, signal) : undefined;
     const isConfirmed = master?.get("master_replid") === link.replid;
-    const doubt = asksMaster && !isConfirmed ? `${this.#name} is a replica, and its master did not confirm its data` : undefined;
+    const warning =
+      asksMaster && !isConfirmed ? `${this.#name} is a replica, and its master did not confirm its data` : undefined;
     const info = isConfirmed ? master : own;
     const end = info?.get("master_replid") === link.replid ? Number(info.get("master_repl_offset")) : Number.NaN;
-    if (end >= 0) return { isReached: (offset) => offset >= end, doubt };
-    let busyAt = performance.now();
-    const isReached: Goal["isReached"] = (_, readBytes) => {
-      if (readBytes >= LINK.smallChunkBytes) busyAt = performance.now();
-      return performance.now() - busyAt >= PLAY.drainMs;
-    };
-    return { isReached, doubt };
+    return { isReached: end >= 0 ? (offset) => offset >= end : untilQuiet(), warning };
   }
 
   /** Asks the master above a replica, with the source's login. Returns undefined if it does not answer. */
@@ -157,6 +154,15 @@ export class RedisSource implements Source {
     }
     return info?.get("role") === "master" ? info : undefined;
   }
+}
+
+/** A user that may only replicate cannot ask for the offset. The link then counts as caught up when only little data arrives. */
+function untilQuiet(): CatchUpPoint["isReached"] {
+  let busyAt = performance.now();
+  return (_, readBytes) => {
+    if (readBytes >= LINK.smallChunkBytes) busyAt = performance.now();
+    return performance.now() - busyAt >= PLAY.drainMs;
+  };
 }
 
 /** Yields undefined whenever the stream is silent for a moment. */

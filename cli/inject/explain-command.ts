@@ -21,7 +21,7 @@ import { lacksPods, parseSource, readSource, type Source } from "./documents.ts"
 import { type ExplainStyle, type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
 import { indexObjects } from "./in-files.ts";
 import { offlineContext } from "./inject-command.ts";
-import { outlookOf } from "./predict.ts";
+import { predict } from "./predict.ts";
 
 type Flags = TargetFlags & InjectFlags & ExplainStyle;
 
@@ -101,7 +101,7 @@ async function* explanationsOf(
     else
       for (const item of source.items.filter(({ shape, mistakes }) => shape !== undefined || mistakes.length > 0)) {
         const explanation = explainObject(item, context);
-        yield { ...explanation, outlook: await outlookOf(explanation, inFiles) };
+        yield { ...explanation, predictions: await predict(explanation, inFiles) };
       }
   }
 }

@@ -16,7 +16,7 @@ import { assumeAdoption } from "./as-adopted.ts";
 import type { Item } from "./documents.ts";
 import { judge, patched } from "./judge.ts";
 import { byPart, described, WHY } from "./patch-parts.ts";
-import type { Foreseen } from "./prediction.ts";
+import type { Prediction } from "./prediction.ts";
 import { uninject } from "./uninject.ts";
 
 export interface Explanation {
@@ -29,13 +29,13 @@ export interface Explanation {
   readonly errors: readonly string[];
   /** the webhook's refusal, as kubectl prints it */
   readonly refusal?: string | undefined;
-  /** it explains a command that the user may run */
-  readonly isAssumed?: boolean;
+  /** the workload has no annotation, so this explains the command that would adopt it */
+  readonly assumesAdoption?: boolean;
   /** for a workload of a file that is accepted: how it would be stored, and where */
   readonly admitted?: JsonObject;
   readonly namespace?: string;
   /** what follows from the other objects of the files */
-  readonly outlook?: readonly Foreseen[] | undefined;
+  readonly predictions?: readonly Prediction[] | undefined;
   readonly before: JsonObject;
   readonly after: JsonObject;
 }
@@ -71,7 +71,7 @@ export function explainObject({ object: given, what, shape, mistakes }: Item, de
       : !skipped && { admitted, namespace: context.namespace }),
     ...(adoption && {
       heading: `${what} has no annotation of redis-ha. Assuming that it already runs in a cluster, this is what would happen after: ${adoption.advice.text}`,
-      isAssumed: true,
+      assumesAdoption: true,
     }),
   };
 }
@@ -140,17 +140,18 @@ export interface ExplainStyle {
 }
 
 export function renderExplanation(explanation: Explanation, style: ExplainStyle, colors: Colors): string[] {
-  const { heading, settings, operations, warnings, errors, refusal, before, after, outlook = [] } = explanation;
-  const foreseen = (kind: Foreseen["kind"]): string[] => outlook.filter((one) => one.kind === kind).map(({ text }) => text);
+  const { heading, settings, operations, warnings, errors, refusal, before, after, predictions = [] } = explanation;
+  const predicted = (kind: Prediction["kind"]): string[] =>
+    predictions.filter((one) => one.kind === kind).map(({ text }) => text);
   return [
     colors.bold(heading),
     ...verdictLines(explanation, colors),
     ...errors.map((error) => `  ${colors.red("error:")} ${error}`),
-    ...foreseen("waits").map((text) => `  ${colors.red("waits:")} ${text}`),
-    ...foreseen("changes").map((text) => `  result: ${text}`),
-    ...[...foreseen("warns"), ...warnings].map((warning) => `  ${colors.yellow("warning:")} ${warning}`),
+    ...predicted("waits").map((text) => `  ${colors.red("waits:")} ${text}`),
+    ...predicted("changes").map((text) => `  result: ${text}`),
+    ...[...predicted("warns"), ...warnings].map((warning) => `  ${colors.yellow("warning:")} ${warning}`),
     ...(refusal?.split("\n") ?? []),
-    ...foreseen("unchecked").map((text) => colors.dim(`  not checked: ${text}`)),
+    ...predicted("unchecked").map((text) => colors.dim(`  not checked: ${text}`)),
     ...(style.settings && settings !== undefined
       ? ["", ...settings.map((line) => (line.includes("(default)") ? colors.dim(line) : line))]
       : []),
@@ -159,11 +160,12 @@ export function renderExplanation(explanation: Explanation, style: ExplainStyle,
   ];
 }
 
-function verdictLines({ errors, refusal, outlook, isAssumed }: Explanation, colors: Colors): string[] {
+function verdictLines({ errors, refusal, predictions, assumesAdoption }: Explanation, colors: Colors): string[] {
   if (errors.length > 0 || refusal !== undefined) return [`  verdict: ${colors.red("refused")}`];
-  if (outlook === undefined) return [];
-  if (outlook.some(({ kind }) => kind === "waits")) return [`  verdict: ${colors.yellow("accepted, but it then waits for you")}`];
-  return [`  verdict: ${colors.green(isAssumed === true ? "it becomes a group" : "accepted")}`];
+  if (predictions === undefined) return [];
+  if (predictions.some(({ kind }) => kind === "waits"))
+    return [`  verdict: ${colors.yellow("accepted, but it then waits for you")}`];
+  return [`  verdict: ${colors.green(assumesAdoption === true ? "it becomes a group" : "accepted")}`];
 }
 
 const partLines = (operations: readonly Operation[], colors: Colors): string[] =>

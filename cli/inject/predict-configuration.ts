@@ -6,9 +6,9 @@ import { asString, field } from "../../webhook/json.ts";
 import { configFileOf, filePlaces, mountOf, type ServerInPod } from "../../webhook/pod/password-source.ts";
 import { startText } from "../../webhook/pod/plain-server.ts";
 import { type InFiles, keyOf } from "./in-files.ts";
-import type { Foreseen } from "./prediction.ts";
+import type { Prediction } from "./prediction.ts";
 
-export function configurationOutlook(server: ServerInPod, pod: PodFact, objects: InFiles): Foreseen[] {
+export function predictConfiguration(server: ServerInPod, pod: PodFact, objects: InFiles): Prediction[] {
   const file = configFileOf(server);
   if (file === undefined) return [];
   const [content] = filePlaces(server, file, "config").flatMap(({ text }) =>
@@ -33,12 +33,12 @@ export function configurationOutlook(server: ServerInPod, pod: PodFact, objects:
     hasOtherPort && `has port ${port}. Add the annotation ${ANNOTATION.port}=${port}`,
   ].filter((text) => text !== false);
   return [
-    ...obstacles.map((text): Foreseen => ({ kind: "waits", text: `${file} ${text}` })),
-    ...folderOutlook(server, file, settingOf("dir")),
+    ...obstacles.map((text): Prediction => ({ kind: "waits", text: `${file} ${text}` })),
+    ...predictFolder(server, file, settingOf("dir")),
   ];
 }
 
-function folderOutlook({ container }: ServerInPod, file: string, folder: string | undefined): Foreseen[] {
+function predictFolder({ container }: ServerInPod, file: string, folder: string | undefined): Prediction[] {
   const isOnVolume = (path: string): boolean => asString(field(mountOf(container, path)?.object, "name")) !== undefined;
   if (folder?.startsWith("/") !== true || isOnVolume(folder)) return [];
   return [

@@ -5,23 +5,23 @@ import { ANNOTATION, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { KeyReference, ServerInPod } from "../../webhook/pod/password-source.ts";
 import { type InFiles, keyOf, objectOf } from "./in-files.ts";
-import type { Foreseen } from "./prediction.ts";
+import type { Prediction } from "./prediction.ts";
 
-const NONE: Foreseen = {
+const NONE: Prediction = {
   kind: "warns",
   text: `the group has no password. It can gain one later without a stop, through ${ANNOTATION.authOptional} (docs/password.md)`,
 };
-const passwordIn = (where: string): Foreseen => ({ kind: "changes", text: `clients log in with the password in ${where}` });
-const notInFiles = ({ kind, name }: KeyReference): Foreseen => ({
+const passwordIn = (where: string): Prediction => ({ kind: "changes", text: `clients log in with the password in ${where}` });
+const notInFiles = ({ kind, name }: KeyReference): Prediction => ({
   kind: "unchecked",
   text: `the password, because ${kind} ${name} is not in the files`,
 });
 
-export async function passwordOutlook(
+export async function predictPassword(
   server: ServerInPod,
   { auth, authOptional, cluster }: GroupSettings,
   objects: InFiles,
-): Promise<Foreseen[]> {
+): Promise<Prediction[]> {
   if (auth.kind === "none") return [NONE];
   if (authOptional) return [{ kind: "warns", text: "the password is optional, so the group is open to everybody" }];
   if (auth.kind === "generated") return [passwordIn(`the new Secret ${secretName(cluster)}`)];
@@ -29,14 +29,14 @@ export async function passwordOutlook(
   return [ofSecret({ kind: "Secret", name: auth.name, key: auth.key, optional: false }, objects)];
 }
 
-function ofSecret(reference: KeyReference, objects: InFiles): Foreseen {
+function ofSecret(reference: KeyReference, objects: InFiles): Prediction {
   if (objectOf(reference, objects) === undefined) return notInFiles(reference);
   const where = `Secret ${reference.name}, key ${reference.key}`;
   if ((keyOf(reference, objects) ?? "") !== "") return passwordIn(where);
   return { kind: "waits", text: `${where} has no password, so no pod starts. Put one there, or set ${ANNOTATION.auth}=none` };
 }
 
-async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Foreseen> {
+async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Prediction> {
   const missing: KeyReference[] = [];
   const read: ReadKey = (reference) => {
     if (objectOf(reference, objects) === undefined) missing.push(reference);

@@ -14,7 +14,7 @@ import { LEADS_TO, masterServiceName, replicasServiceName } from "../../model/na
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { asObject, asString, at, type JsonObject, objects as objectsIn, stringMap } from "../../webhook/json.ts";
 import { type InFiles, podIn, termsOf } from "./in-files.ts";
-import type { Foreseen } from "./prediction.ts";
+import type { Prediction } from "./prediction.ts";
 
 interface Adopted {
   readonly namespace: string;
@@ -23,7 +23,7 @@ interface Adopted {
   readonly pod: PodFact;
 }
 
-export function servicesOutlook(adopted: Adopted, objects: InFiles): Foreseen[] {
+export function predictServices(adopted: Adopted, objects: InFiles): Prediction[] {
   const { workload, pod } = adopted;
   const selectsGroup = (matchLabels: Labels): boolean => selects({ matchLabels }, pod.labels ?? {});
   const labels = termsOf({ ...pod.labels, [POD_NAME_LABEL]: pod.name });
@@ -46,11 +46,11 @@ export function servicesOutlook(adopted: Adopted, objects: InFiles): Foreseen[] 
   return [...services.map((service) => ofService(service, adopted, othersFor(service))), { kind: "unchecked", text: ofCluster }];
 }
 
-function ofService(service: Service, { namespace, workload, pod }: Adopted, others: readonly Pod[]): Foreseen {
+function ofService(service: Service, { namespace, workload, pod }: Adopted, others: readonly Pod[]): Prediction {
   const { cluster, adoption } = pod.settings;
   const { name = "", annotations = {} } = service.metadata ?? {};
   const { wasAlone } = plainNamesOf(workload as unknown as NamedWorkload, adoption === "copy");
-  const keepsPods: Foreseen = {
+  const keepsPods: Prediction = {
     kind: "changes",
     text: `Service ${name} keeps all its pods. Clients that write must use Service ${masterServiceName(cluster)}`,
   };

@@ -1,4 +1,7 @@
-/** What `explain` can foresee about a group from the other objects of the files, and what it cannot. */
+/**
+ * Predicts for `explain` how a workload would run as a group: its password, its configuration and its Services. There is no
+ * cluster to ask, so this reads the other objects of the same files, and says what it could not check.
+ */
 
 import { podFact } from "../../handlers/observe/watch/pod-fact.ts";
 import type { Pod } from "../../kube/types.ts";
@@ -8,17 +11,18 @@ import { asObject, asString, at, named } from "../../webhook/json.ts";
 import { SERVER_CHECKS, type Server } from "../../webhook/pod/server-checks.ts";
 import type { Explanation } from "./explain.ts";
 import type { InFiles } from "./in-files.ts";
-import { configurationOutlook } from "./predict-configuration.ts";
-import { passwordOutlook } from "./predict-password.ts";
-import { servicesOutlook } from "./predict-services.ts";
-import type { Foreseen } from "./prediction.ts";
+import { predictConfiguration } from "./predict-configuration.ts";
+import { predictPassword } from "./predict-password.ts";
+import { predictServices } from "./predict-services.ts";
+import type { Prediction } from "./prediction.ts";
 
 /** Returns undefined if the object gets no Redis pods of a group. */
-export async function outlookOf(
-  { admitted, after, namespace, isAssumed = false }: Explanation,
+export async function predict(
+  { admitted, after, namespace, assumesAdoption = false }: Explanation,
   inFiles: (namespace: string) => InFiles,
-): Promise<Foreseen[] | undefined> {
+): Promise<Prediction[] | undefined> {
   if (admitted === undefined || namespace === undefined) return undefined;
+  // The handlers read pods, so make the first pod of the template.
   const name = asString(at(admitted, "metadata", "name")) ?? "";
   const metadata = { ...asObject(after.metadata), name: `${name}-0`, uid: name };
   const pod = podFact({ ...after, metadata } as Pod);
@@ -27,24 +31,24 @@ export async function outlookOf(
 
   const objects = inFiles(namespace);
   const server = { pod: after, container };
-  const unchecked = isAssumed
+  const unchecked = assumesAdoption
     ? "the running server's login, settings and memory. redis-ha checks them before a pod takes over"
     : "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations";
   return [
-    ...(await passwordOutlook(server, pod.settings, objects)),
-    ...configurationOutlook(server, pod, objects),
-    ...serverOutlook({
+    ...(await predictPassword(server, pod.settings, objects)),
+    ...predictConfiguration(server, pod, objects),
+    ...predictServer({
       ...server,
       settings: pod.settings,
       workload: workloadNamed(namespace, { kind: String(admitted.kind), name }),
     }),
-    ...(isAssumed ? servicesOutlook({ namespace, workload: admitted, pod }, objects) : []),
+    ...(assumesAdoption ? predictServices({ namespace, workload: admitted, pod }, objects) : []),
     { kind: "unchecked", text: unchecked },
   ];
 }
 
 /** The checks of which the webhook does not warn. A change of the template alone would restart the plain Redis. */
-const serverOutlook = (server: Server): Foreseen[] =>
+const predictServer = (server: Server): Prediction[] =>
   [...SERVER_CHECKS.cpu(server), ...SERVER_CHECKS.image(server)]
     .filter(({ level }) => level !== "hint")
     .map(({ problem, advice }) => ({

@@ -1,5 +1,5 @@
 /** One thing that `explain` says about a future group. */
-export interface Foreseen {
+export interface Prediction {
   /**
    * - "changes": what the user gets.
    * - "waits": the group does not come about until the user acts. The text says how.

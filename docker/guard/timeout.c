@@ -15,6 +15,30 @@ enum { ORPHANS_S = 2 };
 /* The exit codes of timeout(1). */
 enum { TIMED_OUT = 124, CANNOT_FORK = 125, CANNOT_RUN = 126, NOT_FOUND = 127 };
 
+/* Returns the command's exit code. Kills its process group when the time is over. Reaps each orphan that ends meanwhile. */
+static int await_command(pid_t child, unsigned seconds, const sigset_t *signals) {
+  alarm(seconds);
+  do {
+    int pid, status;
+    while ((pid = waitpid(-1, &status, WNOHANG)) > 0)
+      if (pid == child) return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    /* There is no child to wait for. This happens if the caller ignores SIGCHLD. */
+    if (pid < 0) return -1;
+  } while (sigwaitinfo(signals, NULL) != SIGALRM);
+  kill(-child, SIGKILL);
+  return TIMED_OUT;
+}
+
+/* Reaps the remaining children, until there is none or ORPHANS_S have passed. */
+static void await_orphans(const sigset_t *signals) {
+  alarm(ORPHANS_S);
+  do {
+    int pid;
+    while ((pid = waitpid(-1, NULL, WNOHANG)) > 0) {}
+    if (pid < 0) return;
+  } while (sigwaitinfo(signals, NULL) != SIGALRM);
+}
+
 int run_with_timeout(unsigned seconds, char **command) {
   sigset_t signals, before;
   sigemptyset(&signals);
@@ -35,19 +59,7 @@ int run_with_timeout(unsigned seconds, char **command) {
     return code;
   }
   setpgid(child, child);
-  alarm(seconds);
-  for (int code = -1;;) {
-    int pid, status;
-    while ((pid = waitpid(-1, &status, WNOHANG)) > 0) {
-      if (pid != child || code >= 0) continue;
-      code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-      alarm(ORPHANS_S);
-    }
-    if (pid < 0) return code;
-    if (sigwaitinfo(&signals, NULL) != SIGALRM) continue;
-    if (code >= 0) return code;
-    code = TIMED_OUT;
-    kill(-child, SIGKILL);
-    alarm(ORPHANS_S);
-  }
+  int code = await_command(child, seconds, &signals);
+  await_orphans(&signals);
+  return code;
 }

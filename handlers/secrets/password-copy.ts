@@ -1,6 +1,10 @@
 /**
  * With `auth: container`, keeps a Secret equal to the password of the newest pod's container. Sentinels, hooks and the
  * archiver read it there, as in any other group (docs/design/security.md).
+ *
+ * A manifest can have several texts that look like the password, and only an adoption can try them on a running server. So
+ * the Secret also keeps where the password was found (`where`), and which likelier place that server has refused
+ * (`refusedGuess`). Later updates then read the same place, although no server can be asked any more.
  */
 import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
@@ -15,7 +19,7 @@ import { createObject } from "../act/objects/write.ts";
 import type { GroupOptions } from "../observe/source.ts";
 import { askPlainServer } from "./ask-plain-server.ts";
 import { UnknownPassword } from "./container-password.ts";
-import { choosePassword, type Reading } from "./password-readings.ts";
+import { choosePassword, type FoundPassword } from "./password-readings.ts";
 import { PASSWORDS } from "./password-secret.ts";
 
 type Options = Pick<GroupOptions, "kube" | "group" | "source" | "cpu" | "replies">;
@@ -43,11 +47,11 @@ export class PasswordCopy {
   }
 
   /** Returns undefined if there is no copy. */
-  async read(): Promise<Reading | undefined> {
+  async read(): Promise<FoundPassword | undefined> {
     const data = await this.#data(PATH.secrets(this.#options.group.namespace, this.#name));
     if (data === undefined) return undefined;
     const text = (key: string): string => decoded(data[key] ?? "");
-    return { password: text(SECRET_KEY), where: text(SOURCE_KEY), insteadOf: text(INSTEAD_OF_KEY) || undefined };
+    return { password: text(SECRET_KEY), where: text(SOURCE_KEY), refusedGuess: text(INSTEAD_OF_KEY) || undefined };
   }
 
   /**
@@ -59,18 +63,19 @@ export class PasswordCopy {
     const copy = await this.read();
     const pod = decidingPod(pods);
     if (pod === undefined && copy !== undefined) return copy.password;
-    const wanted = await this.#find(pod, inUse, copy).catch((error: unknown): Reading => {
+    const wanted = await this.#find(pod, inUse, copy).catch((error: unknown): FoundPassword => {
       if (!(error instanceof UnknownPassword) || inUse === undefined) throw error;
       const message = `${error.message}. Clients log in as before. Correct that, or set ${ANNOTATION.auth}`;
       this.#notifier.raise({ reason: REASON.PasswordNotChanged, message }, this.#name);
-      return { password: inUse, where: copy?.where ?? "the running pods", insteadOf: copy?.insteadOf };
+      return { password: inUse, where: copy?.where ?? "the running pods", refusedGuess: copy?.refusedGuess };
     });
-    const isCurrent = wanted.password === copy?.password && wanted.where === copy.where && wanted.insteadOf === copy.insteadOf;
+    const isCurrent =
+      wanted.password === copy?.password && wanted.where === copy.where && wanted.refusedGuess === copy.refusedGuess;
     if (!isCurrent) await this.#write(wanted, copy === undefined);
     return wanted.password;
   }
 
-  async #find(pod: PodFact | undefined, inUse: string | undefined, copy: Reading | undefined): Promise<Reading> {
+  async #find(pod: PodFact | undefined, inUse: string | undefined, copy: FoundPassword | undefined): Promise<FoundPassword> {
     if (pod === undefined) throw new UnknownPassword("the group has no Redis pod that shows the password");
     const server = await this.#serverOf(pod);
     const accepts = inUse === undefined && this.#adoptsWithoutTls(pod) ? await askPlainServer(this.#options) : undefined;
@@ -121,12 +126,12 @@ export class PasswordCopy {
     );
   }
 
-  async #write({ password, where, insteadOf }: Reading, isNew: boolean): Promise<void> {
+  async #write({ password, where, refusedGuess }: FoundPassword, isNew: boolean): Promise<void> {
     const { kube, group } = this.#options;
     const data = {
       [SOURCE_KEY]: encoded(where),
       ...(password === "" ? {} : { [SECRET_KEY]: encoded(password) }),
-      ...(insteadOf === undefined ? {} : { [INSTEAD_OF_KEY]: encoded(insteadOf) }),
+      ...(refusedGuess === undefined ? {} : { [INSTEAD_OF_KEY]: encoded(refusedGuess) }),
     };
     if (!isNew)
       await kube.mergePatch(PATH.secrets(group.namespace, this.#name), {

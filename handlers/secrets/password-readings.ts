@@ -15,9 +15,9 @@ import { type ContainerPassword, containerPassword, passwordsIn, type ReadKey, U
 /** Whether a client with this password ("": with none) works on the running server. */
 export type TryPassword = (password: string) => Promise<boolean>;
 
-export interface Reading extends ContainerPassword {
+export interface FoundPassword extends ContainerPassword {
   /** `where` of the first guess, if the running server has refused that one. The choice holds while that guess is the first */
-  readonly insteadOf?: string | undefined;
+  readonly refusedGuess?: string | undefined;
 }
 
 const NONE: ContainerPassword = { password: "", where: "the plain Redis, which asked for none" };
@@ -54,21 +54,21 @@ export async function choosePassword(
   server: ServerInPod,
   read: ReadKey,
   accepts: TryPassword | undefined,
-  earlier?: Reading,
-): Promise<Reading> {
+  earlier?: FoundPassword,
+): Promise<FoundPassword> {
   const guess = await firstGuess(server, read).catch((error: unknown) => {
     if (error instanceof UnknownPassword) return error;
     throw error;
   });
-  const insteadOf = guess instanceof UnknownPassword ? guess.message : guess.where;
-  const isRefuted = accepts === undefined && earlier?.insteadOf === insteadOf;
+  const refusedGuess = guess instanceof UnknownPassword ? guess.message : guess.where;
+  const isRefuted = accepts === undefined && earlier?.refusedGuess === refusedGuess;
   const fits = async ({ password, where }: ContainerPassword): Promise<boolean> =>
     accepts === undefined ? where === earlier?.where : await accepts(password);
 
   if (!(guess instanceof UnknownPassword) && !isRefuted && (accepts === undefined || (await fits(guess)))) return guess;
   if (accepts !== undefined || isRefuted) {
-    if (await fits(NONE)) return { ...NONE, insteadOf };
-    for await (const reading of readingsOf(server, read)) if (await fits(reading)) return { ...reading, insteadOf };
+    if (await fits(NONE)) return { ...NONE, refusedGuess };
+    for await (const reading of readingsOf(server, read)) if (await fits(reading)) return { ...reading, refusedGuess };
   }
   if (guess instanceof UnknownPassword) throw guess;
   // The policy `adopt` reports that the plain Redis refuses it.

@@ -9,7 +9,7 @@ import type { Passing } from "../../model/status/status.ts";
 import { refusalOf, type Writes } from "../../model/status/writes.ts";
 import { CAUSES } from "../../model/timing.ts";
 import type { FoundMaster } from "../decide/find-master.ts";
-import { awaitedIn } from "../decide/placement/pod-health.ts";
+import { groupWaitsFor } from "../decide/placement/pod-health.ts";
 
 /** With these Warnings, waiting does not help. */
 const LASTING: ReadonlySet<Reason> = new Set([
@@ -28,7 +28,7 @@ export function passingOf(facts: GroupFacts, plan: Plan | undefined, found: Foun
   const { lostAt, spread } = plan.memory;
   if (found.kind !== "confirmed")
     return lostAt !== undefined && facts.at - lostAt < CAUSES.stallMs ? { waitsFor: "the next master" } : undefined;
-  const waitsFor = plan.state === "handover" ? "the change of master" : spread?.unrest && awaitedIn(spread.unrest);
+  const waitsFor = plan.state === "handover" ? "the change of master" : spread?.health && groupWaitsFor(spread.health);
   return waitsFor === undefined ? undefined : { waitsFor };
 }
 

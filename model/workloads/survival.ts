@@ -111,7 +111,7 @@ export function asMoveRecord(value: unknown): MoveRecord | undefined {
 }
 
 /** Which pods do not work, and whether that will pass (handlers/decide/placement/pod-health.ts). */
-export interface Unrest {
+export interface PodHealth {
   /** describes which pods exist and which end */
   readonly pods: string;
   readonly changedAt: number;
@@ -120,13 +120,13 @@ export interface Unrest {
   /** the pods that have stood still for longer than in an ordinary change */
   readonly broken: readonly string[];
   /** the unfinished step of a change, in words that can follow "wait for" */
-  readonly step: string | undefined;
+  readonly waitsFor: string | undefined;
   /** a pod has lately come or gone, and none is broken */
   readonly isSettling: boolean;
 }
 
 export interface SpreadMemory {
-  readonly unrest?: Unrest;
+  readonly health?: PodHealth;
   /** describes the pods and their roles */
   readonly pods: string;
   readonly podsSince: number;

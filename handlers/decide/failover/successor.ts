@@ -21,7 +21,7 @@ import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { canFollow } from "../../../model/servers/rdb-format.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
-import { isAheadOf, NO_OFFSET } from "../recovery/rank-for-recovery.ts";
+import { isAheadInSameHistory, NO_OFFSET } from "../recovery/rank-for-recovery.ts";
 import { isEnding } from "../rules/stopping.ts";
 
 /**
@@ -62,7 +62,7 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
   // Also accept a replica that is ahead of all fit replicas. Example: a demoted master that has not connected to its
   // successor yet. `isFit` rejects it because its link was never up, but it can have the newest data.
   const isAhead = (one: RedisMember): boolean =>
-    isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadOf(one, other));
+    isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadInSameHistory(one, other));
   return up.filter((one) => fit.includes(one) || isAhead(one));
 }
 
@@ -94,7 +94,8 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     // A server that had more data than all reachable candidates gets its own timeout. That timeout starts when the
     // server stops answering, even late in the failover (docs/design/failover.md).
     const isAhead =
-      (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) && answering.every((other) => isAheadOf(last, other));
+      (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) &&
+      answering.every((other) => isAheadInSameHistory(last, other));
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
     // As in `fitForFailover`: a demoted master may never have connected to its successor.
     const wouldWin = isAhead && answering.length > 0 && isEligible(last, "");

@@ -4,14 +4,14 @@ import { missedAnswer, sentinelsThatRan, voters } from "../../../model/members.t
 import type { Memory } from "../../../model/memory.ts";
 import { listed } from "../../../model/text/short.ts";
 import { CAUSES, STATUS } from "../../../model/timing.ts";
-import type { Unrest } from "../../../model/workloads/survival.ts";
+import type { PodHealth } from "../../../model/workloads/survival.ts";
 import { type Layout, works } from "./losses.ts";
 
-export function unrestOf(facts: GroupFacts, layout: Layout, { spread, progress }: Memory): Unrest {
+export function podHealthOf(facts: GroupFacts, layout: Layout, { spread, progress }: Memory): PodHealth {
   const { at, lost = [] } = facts;
-  const before = spread?.unrest;
+  const before = spread?.health;
   const pods = layout.pods.map(({ pod }) => `${pod.uid} ${pod.terminating}`).join();
-  const changedAt = before === undefined ? lastCreation(facts) : before.pods === pods ? before.changedAt : at;
+  const changedAt = lastChangeOfPods(facts, pods, before);
 
   const down = layout.pods.filter((one) => !works(one) || one.pod.terminating).map(({ pod }) => pod);
   const downSince = new Map(down.map(({ uid }) => [uid, before?.downSince.get(uid) ?? at]));
@@ -25,13 +25,16 @@ export function unrestOf(facts: GroupFacts, layout: Layout, { spread, progress }
   const broken = [...down.filter(isBroken), ...neverReplaced].map(({ name }) => name);
 
   const isRecent = at - changedAt < STATUS.settlingMs;
-  const step = broken.length > 0 ? undefined : awaitedStep(facts, down, isRecent);
-  return { pods, changedAt, downSince, broken, step, isSettling: isRecent && broken.length === 0 };
+  const waitsFor = broken.length > 0 ? undefined : unfinishedChange(facts, down, isRecent);
+  return { pods, changedAt, downSince, broken, waitsFor, isSettling: isRecent && broken.length === 0 };
 }
 
-/** New handlers have seen no change yet. */
-const lastCreation = ({ at, wallTime, members }: GroupFacts): number =>
-  at - Math.max(0, wallTime - members.reduce((last, { pod }) => Math.max(last, pod.createdAt), 0));
+/** When a pod last came, went or began to end. New handlers have seen no change, so they take the newest pod's creation. */
+function lastChangeOfPods({ at, wallTime, members }: GroupFacts, pods: string, before: PodHealth | undefined): number {
+  if (before !== undefined) return before.pods === pods ? before.changedAt : at;
+  const lastCreation = members.reduce((last, { pod }) => Math.max(last, pod.createdAt), 0);
+  return at - Math.max(0, wallTime - lastCreation);
+}
 
 /** Whether the pod runs as far as Kubernetes knows, and only an answer is missing. */
 const isSilent = ({ pod, redis, sentinel }: MemberFact): boolean =>
@@ -40,7 +43,8 @@ const isSilent = ({ pod, redis, sentinel }: MemberFact): boolean =>
   pod.obstacle === undefined &&
   [redis, sentinel].some((server) => missedAnswer(server, Number.POSITIVE_INFINITY));
 
-function awaitedStep(facts: GroupFacts, down: readonly PodFact[], isRecent: boolean): string | undefined {
+/** What a roll-out or a scaling still has to do, in words that can follow "wait for". */
+function unfinishedChange(facts: GroupFacts, down: readonly PodFact[], isRecent: boolean): string | undefined {
   if (down.length > 0) {
     const names = listed(down.map(({ name }) => name));
     const silent = new Set(facts.members.filter(isSilent).map(({ pod }) => pod.uid));
@@ -52,8 +56,7 @@ function awaitedStep(facts: GroupFacts, down: readonly PodFact[], isRecent: bool
 }
 
 /** What the group waits for; undefined: it is calm, or it needs a repair. */
-export const awaitedIn = ({ step, isSettling }: Unrest): string | undefined =>
-  step ??
-  (isSettling
-    ? "the group to settle after a change of its pods. If the problem remains, redis-ha then moves a pod or says what to do"
-    : undefined);
+export function groupWaitsFor({ waitsFor, isSettling }: PodHealth): string | undefined {
+  if (waitsFor !== undefined || !isSettling) return waitsFor;
+  return "the group to settle after a change of its pods. If the problem remains, redis-ha then moves a pod or says what to do";
+}

@@ -13,7 +13,7 @@ import { type Move, REASON_OF, type SpreadMemory, type Survival } from "../../..
 import { awaitsWork } from "../diagnosis/long-work.ts";
 import { type Context, NOTHING, type Policy } from "../policy.ts";
 import { helpfulMoves, type Layout, layoutOf, shortfall, works } from "./losses.ts";
-import { unrestOf } from "./pod-health.ts";
+import { podHealthOf } from "./pod-health.ts";
 import { survivalOf } from "./survival.ts";
 
 /** With these warnings, a new pod may not get the data, or its copy may harm the master. */
@@ -47,13 +47,13 @@ export const spread: Policy = (context) => {
   const isUnchanged = facts.at - seen.podsSince >= (isWhole(layout) && !isMixed(layout) ? SPREAD.calmMs : SPREAD.stuckMs);
   const settled = isUnchanged && !awaitsWork(context.memory, facts.at);
   const { remedy, moving = false, asked, action } = confirmMove(facts, layout, seen) ?? nextMove(context, layout, seen, settled);
-  const unrest = unrestOf(facts, layout, memory);
-  const survival = survivalOf(facts, layout, { unrest, settled, moving, remedy, notices });
+  const health = podHealthOf(facts, layout, memory);
+  const survival = survivalOf(facts, layout, { health, settled, moving, remedy, notices });
   const told = settled && !moving ? noticeOf(survival) : before?.told;
   return {
     actions: facts.leading && action !== undefined ? [action] : [],
     notices: told === undefined ? [] : [told],
-    memory: { survival, spread: { ...seen, asked, told, unrest } },
+    memory: { survival, spread: { ...seen, asked, told, health } },
   };
 };
 

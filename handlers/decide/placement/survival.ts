@@ -8,9 +8,9 @@ import { REASON } from "../../../model/reasons.ts";
 import type { GuardReport } from "../../../model/servers/guard.ts";
 import { failingRoute } from "../../../model/status/failed-writes.ts";
 import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
-import type { Risk, Survival, Unrest } from "../../../model/workloads/survival.ts";
+import type { PodHealth, Risk, Survival } from "../../../model/workloads/survival.ts";
 import { fatalLosses, type Lack, type Layout, workersOf } from "./losses.ts";
-import { awaitedIn } from "./pod-health.ts";
+import { groupWaitsFor } from "./pod-health.ts";
 
 /** With fewer nodes or zones, one of them has at least half of the votes. */
 const ENOUGH = 3;
@@ -18,13 +18,13 @@ const ENOUGH = 3;
 export interface Situation extends Pick<Survival, "settled" | "moving"> {
   /** what redis-ha does about crowded pods, or why it does nothing; absent: no move would help */
   readonly remedy: string | undefined;
-  readonly unrest: Unrest;
+  readonly health: PodHealth;
   /** the other notices of this round */
   readonly notices: readonly Notice[];
 }
 
-export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving, remedy, notices, unrest }: Situation): Survival {
-  const size = sizeRisks(facts, layout, unrest);
+export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving, remedy, notices, health }: Situation): Survival {
+  const size = sizeRisks(facts, layout, health);
   const [nodes, zones] = [placeRisks(facts, layout, "node", remedy), placeRisks(facts, layout, "zone", remedy)];
   const own = ownRisks(facts, layout);
   // Only the handlers move the Service.
@@ -34,7 +34,7 @@ export function survivalOf(facts: GroupFacts, layout: Layout, { settled, moving,
   const losesRoute = losesHandlers || route.length + controlPlane.length > 0;
   const ofPods = [...size, ...(nodes.length > 0 ? nodes : zones)];
   const node = size.length + nodes.length === 0 && !losesRoute;
-  const awaited = settled ? unrest.step : awaitedIn(unrest);
+  const awaited = settled ? health.waitsFor : groupWaitsFor(health);
   const isAlone = layout.pods.filter(({ pod }) => pod.hasRedis && !pod.terminating).length <= 1;
   const willGrow = (facts.singlePodDeployments ?? []).some(({ replicas, pendingReplicas }) => (pendingReplicas ?? replicas) > 1);
   const staysAlone = isAlone && !willGrow;
@@ -71,7 +71,7 @@ function consequence(lack: Lack, { votes, replicas }: Layout): string {
   return `the master keeps ${replicas - lack.replicas} of the ${replicas} replicas that a write needs`;
 }
 
-function sizeRisks({ settings }: GroupFacts, layout: Layout, { broken }: Unrest): Risk[] {
+function sizeRisks({ settings }: GroupFacts, layout: Layout, { broken }: PodHealth): Risk[] {
   const [worst] = fatalLosses(layout, "pod");
   if (worst === undefined) return [];
   const message = `if one pod is lost, ${consequence(worst.lack, layout)}`;

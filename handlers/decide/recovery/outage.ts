@@ -10,10 +10,10 @@ import { bestPutBack } from "./put-back.ts";
 import {
   fileTime,
   hasLastMastersFiles,
+  hasMoreWritesOfLastMaster,
   hasOnlyFiles,
   hasUnloadedFiles,
   isEmptied,
-  isFurther,
   isLastMaster,
   isRepaired,
   mayHoldKeys,
@@ -128,7 +128,8 @@ function missingDataOf({ facts, up, record }: TotalOutage, { lastMasters, missin
  * orphan is master only briefly: the replicas copy its data, and `handover` then promotes one of them.
  */
 function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
-  const hasMore = (orphan: RedisMember): boolean => up.every((one) => one.redis.keys === 0 || isFurther(orphan, one, record));
+  const hasMore = (orphan: RedisMember): boolean =>
+    up.every((one) => one.redis.keys === 0 || hasMoreWritesOfLastMaster(orphan, one, record));
   const hasData = (orphan: RedisMember): boolean => orphan.redis.keys > 0 || provesKeysDeleted(orphan, up, record);
   return redisUp(facts).filter((one) => one.member.pod.orphan && hasData(one) && !one.redis.loading && hasMore(one));
 }

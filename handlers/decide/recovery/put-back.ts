@@ -8,8 +8,8 @@ import { RECOVERY } from "../../../model/timing.ts";
 import { contentOf } from "../archive/content.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
 import {
-  continues,
   fileTime,
+  hasLaterData,
   hasOnlyFiles,
   hasTimesOfCopy,
   isEmptied,
@@ -93,14 +93,14 @@ export function bestPutBack(facts: GroupFacts): RedisMember | undefined {
 
 /** Whether `own` has something that a start with `putBack` may undo: other keys, or the deletion of these very keys. */
 function contradicts(own: RedisMember, putBack: RedisMember): boolean {
-  if (own.redis.keys === 0) return isEmptied(own) && continues(own, putBack);
+  if (own.redis.keys === 0) return isEmptied(own) && hasLaterData(own, putBack);
   const isSameState = own.redis.replid === putBack.redis.replid && own.redis.offset === putBack.redis.offset;
-  return !isSameState && !continues(putBack, own);
+  return !isSameState && !hasLaterData(putBack, own);
 }
 
 /** Whether only file times say that `empty` is later than `other`, whose keys may never have been the group's. */
 function isEmptiedByGuess(facts: GroupFacts, empty: RedisMember, other: RedisMember): boolean {
-  if (other.redis.keys === 0 || other.member.pod.volume === undefined || continues(empty, other)) return false;
+  if (other.redis.keys === 0 || other.member.pod.volume === undefined || hasLaterData(empty, other)) return false;
   if (boundAt(facts, other) > 0) return wasStopped(facts);
   const isSavedThere = other.redis.report?.origin?.kind === "saved";
   if (lastMasterOf(facts) === undefined) return !isSavedThere || claimCreatedAt(facts, other) === undefined;
@@ -110,7 +110,7 @@ function isEmptiedByGuess(facts: GroupFacts, empty: RedisMember, other: RedisMem
 /** Whether `other` got its keys after all other volumes were last written, as from a temporary server that converts a backup. */
 function isWrittenAfterStop(facts: GroupFacts, chosen: RedisMember, other: RedisMember): boolean {
   const { keys } = other.redis;
-  if (keys === 0 || keys === chosen.redis.keys || !hasOnlyFiles(chosen) || continues(chosen, other)) return false;
+  if (keys === 0 || keys === chosen.redis.keys || !hasOnlyFiles(chosen) || hasLaterData(chosen, other)) return false;
   return wasWrittenLast(facts, other);
 }
 

@@ -1,4 +1,13 @@
-/** Finds which of several restarted servers has the freshest data (docs/design/data.md). Pure. */
+/**
+ * Finds which of several restarted servers has the freshest data (docs/design/data.md). Pure.
+ *
+ * A replication ID names a history of writes, and an offset is a place in it. A promotion continues the history under a new
+ * ID, and keeps the former one as `replid2`. So offsets can be compared only in two ways:
+ * - between two servers that share an ID (`hasLaterData`);
+ * - within the last master's history, whose ID is in the master record (`hasRecordedId`, `hasMoreWritesOfLastMaster`).
+ *
+ * Where neither works, the times of the data files decide.
+ */
 import type { Address, GroupFacts, MasterRecord, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { hasReplid, missedAnswer, monitoring, type RedisMember, redisUp, sentinelsReaching } from "../../../model/members.ts";
 import { plural } from "../../../model/text/plural.ts";
@@ -56,7 +65,7 @@ export const hasTimesOfCopy = ({ redis }: RedisMember): boolean => redis.report?
 const knownDataTime = (server: RedisMember): number => (hasTimesOfCopy(server) ? 0 : dataTime(server));
 
 /** Whether server `a` has a higher offset than server `b` in the same replication history. */
-export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
+export function isAheadInSameHistory({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean {
   // Different IDs can still mean the same history: `b` has changed its ID, but has received no data since
   // (replication.c, slaveTryPartialResynchronization).
   const sharesFormerId = a.replid === b.replid2 && b.offset < (b.secondOffset ?? 0);
@@ -64,11 +73,11 @@ export function isAheadOf({ redis: a }: RedisMember, { redis: b }: RedisMember):
 }
 
 /** Whether `a` has continued the history of `b` under a new ID, and has come further than `b`. */
-const hasReplaced = ({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean =>
+const isAheadUnderNewId = ({ redis: a }: RedisMember, { redis: b }: RedisMember): boolean =>
   b.replid !== "" && a.replid2 === b.replid && a.offset > b.offset;
 
 /** Whether the offsets show that the data of `b` is an earlier state of that of `a`. */
-export const continues = (a: RedisMember, b: RedisMember): boolean => isAheadOf(a, b) || hasReplaced(a, b);
+export const hasLaterData = (a: RedisMember, b: RedisMember): boolean => isAheadInSameHistory(a, b) || isAheadUnderNewId(a, b);
 
 /**
  * Whether a server is empty although its data files hold keys. The group must not start empty and overwrite these files
@@ -113,10 +122,10 @@ export function provesKeysDeleted(one: RedisMember, servers: readonly RedisMembe
 }
 
 function wasEmptiedAfter(emptied: RedisMember, other: RedisMember, record: MasterRecord | undefined): boolean {
-  if (continues(emptied, other)) return true;
+  if (hasLaterData(emptied, other)) return true;
   if (hasReplid(other.redis, emptied.redis.replid) || !hasOnlyFiles(other)) return false;
   // A restarted server saves its snapshot again when it ends. So the time of a snapshot from an earlier history proves nothing.
-  if (record === undefined || !ofHistory(emptied, record))
+  if (record === undefined || !hasRecordedId(emptied, record))
     return hasLoadedUsedAof(emptied) && fileTime(emptied) > fileTime(other);
   return Math.max(fileTime(emptied), Date.parse(record.since)) > fileTime(other);
 }
@@ -131,17 +140,17 @@ export const unloadedFilesMessage = (pod: string): string =>
  */
 export function rankForRecovery(servers: readonly RedisMember[], record: MasterRecord | undefined): RedisMember[] {
   const hasLastData = (one: RedisMember): boolean => record !== undefined && hasLastMastersFiles(one, record);
-  const lastMaster = record && servers.find((one) => hasLastData(one) && comparable(one, record));
+  const lastMaster = record && servers.find((one) => hasLastData(one) && isComparableWithLastMaster(one, record));
   const hasLastMasterId = ({ redis }: RedisMember): boolean => redis.replid !== "" && redis.replid === lastMaster?.redis.replid;
-  const serversBehind = (one: RedisMember): readonly RedisMember[] => servers.filter((other) => continues(one, other));
+  const serversBehind = (one: RedisMember): readonly RedisMember[] => servers.filter((other) => hasLaterData(one, other));
   const grade = (one: RedisMember): readonly number[] => [
     // Prefer a server that has data. An empty dataset is data too, if it is known to be the later one.
     one.redis.keys > 0 || provesKeysDeleted(one, servers, record) ? 1 : 0,
     // Prefer a master with the recorded replication ID. Its promotion began, but did not finish.
-    one.redis.role === "master" && ofHistory(one, record) ? 1 : 0,
+    one.redis.role === "master" && hasRecordedId(one, record) ? 1 : 0,
     // Prefer the last master if it restarted from an append-only file. Its replication ID is new, so its offset cannot
     // be compared.
-    record !== undefined && hasLastData(one) && !comparable(one, record) ? 1 : 0,
+    record !== undefined && hasLastData(one) && !isComparableWithLastMaster(one, record) ? 1 : 0,
     offsetInHistory(one, record),
     // Append-only files have no offset, but a stop may have shown that one of them is complete.
     record !== undefined && hasLastWrite(one, record) ? 1 : 0,
@@ -174,8 +183,8 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
  * decide. A snapshot with another ID counts as older, because the promotion created the recorded ID and later data
  * carries it. An append-only file stores no ID, so its data cannot be compared.
  */
-function comparable(one: RedisMember, record: MasterRecord): boolean {
-  return ofHistory(one, record) || one.redis.report?.appendonly === false;
+function isComparableWithLastMaster(one: RedisMember, record: MasterRecord): boolean {
+  return hasRecordedId(one, record) || one.redis.report?.appendonly === false;
 }
 
 /**
@@ -183,7 +192,7 @@ function comparable(one: RedisMember, record: MasterRecord): boolean {
  * replicas, may have saved newer data.
  */
 export function predatesPromotion(one: RedisMember, record: MasterRecord): boolean {
-  return (record.replid ?? "") !== "" && one.redis.report?.appendonly === false && !ofHistory(one, record);
+  return (record.replid ?? "") !== "" && one.redis.report?.appendonly === false && !hasRecordedId(one, record);
 }
 
 /**
@@ -192,7 +201,7 @@ export function predatesPromotion(one: RedisMember, record: MasterRecord): boole
  */
 function lacksWritesAsMaster(one: RedisMember, record: MasterRecord): boolean {
   const hasRestarted =
-    one.redis.report?.appendonly === true && !ofHistory(one, record) && one.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+    one.redis.report?.appendonly === true && !hasRecordedId(one, record) && one.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
   return hasRestarted && fileTime(one) < Date.parse(record.since);
 }
 
@@ -211,18 +220,25 @@ export function hasLastWrite(one: RedisMember, record: MasterRecord): boolean {
 /** Whether the last master has loaded keys from its append-only file. No other server's files can rank before those. */
 export function winsByAppendOnlyFile(one: RedisMember, record: MasterRecord): boolean {
   const { keys, loading, report } = one.redis;
-  return keys > 0 && !loading && report?.appendonly === true && hasLastMastersFiles(one, record) && !comparable(one, record);
+  return (
+    keys > 0 &&
+    !loading &&
+    report?.appendonly === true &&
+    hasLastMastersFiles(one, record) &&
+    !isComparableWithLastMaster(one, record)
+  );
 }
 
 /** The offset of a server in the last master's replication history; 0 if the server has another history. */
 const offsetInHistory = (one: RedisMember, record: MasterRecord | undefined): number =>
-  ofHistory(one, record) ? one.redis.offset : 0;
+  hasRecordedId(one, record) ? one.redis.offset : 0;
 
 /** Whether the offsets prove that `a` has more of the last master's writes than `b`. */
-export const isFurther = (a: RedisMember, b: RedisMember, record: MasterRecord): boolean =>
-  comparable(b, record) && offsetInHistory(a, record) > offsetInHistory(b, record);
+export const hasMoreWritesOfLastMaster = (a: RedisMember, b: RedisMember, record: MasterRecord): boolean =>
+  isComparableWithLastMaster(b, record) && offsetInHistory(a, record) > offsetInHistory(b, record);
 
-function ofHistory({ redis }: RedisMember, record: MasterRecord | undefined): boolean {
+/** Whether the server's data belongs to the last master's history. */
+function hasRecordedId({ redis }: RedisMember, record: MasterRecord | undefined): boolean {
   const replid = record?.replid;
   return replid !== undefined && replid !== "" && hasReplid(redis, replid);
 }
@@ -239,7 +255,7 @@ export function whyChosen(chosen: RedisMember, record: MasterRecord | undefined)
   if (record !== undefined && chosen.member.pod.uid === record.uid) return `it was the last master (same pod), ${keys}${age}`;
   if (record !== undefined && isLastMaster(chosen, record))
     return `its volume ${record.volume ?? ""} was the last master's, ${keys}${age}`;
-  if (ofHistory(chosen, record)) return `highest offset ${chosen.redis.offset} of the last master's history, ${keys}${age}`;
+  if (hasRecordedId(chosen, record)) return `highest offset ${chosen.redis.offset} of the last master's history, ${keys}${age}`;
   if (time > 0) return `newest data files, ${keys}${age}`;
   return chosen.redis.keys > 0 ? `most keys: ${keys}` : "no pod has data";
 }

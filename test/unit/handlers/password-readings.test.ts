@@ -1,7 +1,7 @@
 /** Tests which reading of a manifest becomes the group's password. ask-plain-server.test.ts asks real servers. */
 import { expect, test } from "vitest";
 import type { ReadKey } from "../../../handlers/secrets/container-password.ts";
-import { choosePassword, type Reading } from "../../../handlers/secrets/password-readings.ts";
+import { choosePassword, type FoundPassword } from "../../../handlers/secrets/password-readings.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 
 const KEYS: Readonly<Record<string, string>> = {
@@ -18,7 +18,7 @@ const script = (text: string): JsonObject => ({ command: ["sh", "-c", text] });
 const LOOKS_LIKE = { env: [variable("REDIS_PASSWORD", "word")] };
 
 /** @param running the password of the plain Redis; undefined: none answers */
-function choose(fields: JsonObject, running: string | undefined, earlier?: Reading, keys = KEYS): Promise<Reading> {
+function choose(fields: JsonObject, running: string | undefined, earlier?: FoundPassword, keys = KEYS): Promise<FoundPassword> {
   const container = { name: "redis", image: "redis:7", volumeMounts: [{ name: "conf", mountPath: "/conf" }], ...fields };
   const pod = { spec: { containers: [container], volumes: [{ name: "conf", configMap: { name: "files" } }] } };
   const read: ReadKey = ({ name, key }) => Promise.resolve(keys[`${name}/${key}`]);
@@ -45,7 +45,7 @@ test.for<[string, JsonObject, string]>([
   const chosen = await choose(fields, running);
   expect(chosen.password).toBe(running);
   expect(await choose(fields, undefined, chosen)).toEqual(chosen);
-  expect(`${chosen.where} ${chosen.insteadOf}`).not.toMatch(/of-secret|of-file/);
+  expect(`${chosen.where} ${chosen.refusedGuess}`).not.toMatch(/of-secret|of-file/);
 });
 
 const WORD = { env: [variable("WORD", "word")] };
