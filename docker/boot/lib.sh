@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2034 # used by the scripts that source this file
-# Names and functions that the boot scripts share. The names mirror model/names.ts; test/boot/names.test.ts compares them.
+# Names and functions that the boot scripts share. `npm run manifests` copies names and limits from model/ to here.
 #
 # The scripts run in the BusyBox of the boot image, so the user's image needs only its server and its client. That shell
 # prefers its own tools to those in PATH. So PATH stays the user's, and the user's programs start with exec_from_image.

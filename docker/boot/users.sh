@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# The Redis users of a group with the annotation `redis-ha.io/users: separate` (docs/design/security.md). The names and rules mirror
-# model/users/separate-users.ts; test/boot/names.test.ts compares them.
+# The Redis users of a group with the annotation `redis-ha.io/users: separate` (docs/design/security.md). `npm run manifests`
+# copies the names and rules from model/users/separate-users.ts.
 
 HA_REPLICA_USER=redis-ha-replica
 HA_APPLICATION_RULES='clearselectors ~* &* +@all -replicaof -slaveof -failover -psync -sync -replconf -shutdown -acl -module -debug -publish -spublish (~* resetchannels &[^_]* &_ &_[^_]* &__ &__[^s]* +publish +spublish)'

@@ -2,7 +2,7 @@
 #pragma once
 
 enum { TICK_MS = 100 };
-/* Time limits, all in ticks. Most mirror model/timing/guard.ts, which has their reasons. */
+/* Time limits, all in ticks. `npm run manifests` copies most from model/timing/guard.ts, which has their reasons. */
 enum { LATE = 3, ISOLATED = 5, LOST = 8, CLOSE = 50, STOPPED = 10, WORKING = 10, BUSY = 30, REPEAT = 2, CONNECT = 10 };
 enum { REFRESH_MIN = 10, REFRESH_MAX = 300, REFRESH_DELAY = 5 };
 /* How long one CLIENT PAUSE lasts, and how often the connection to Redis is checked if the guard can arm, or cannot. */

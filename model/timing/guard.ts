@@ -1,5 +1,5 @@
 /**
- * Defines the time limits of the guard (docs/guard.md, docs/design/failover.md). docker/guard/clock.h and the boot scripts have copies. The
+ * Defines the time limits of the guard (docs/guard.md, docs/design/failover.md). `npm run manifests` copies them to C and shell. The
  * guards of a group exchange heartbeats. A peer's silence is measured from the last acknowledged heartbeat.
  */
 export const GUARD = {

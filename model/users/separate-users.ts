@@ -1,6 +1,6 @@
 /**
- * The users of a group with `redis-ha.io/users: separate`, and what each may do. docker/boot/users.sh repeats the
- * names and rules for the shell; a test compares the two.
+ * The users of a group with `redis-ha.io/users: separate`, and what each may do. `npm run manifests` copies the
+ * names and rules into docker/boot/users.sh.
  */
 
 export const USER = {

@@ -115,7 +115,7 @@ spec:
         oldObject == null && variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'redis-ha' ?
         ['redis-ha.io/cluster', 'app.kubernetes.io/managed-by'] :
         request.resource.resource == 'services' ? ['redis-ha.io/cluster'] : []
-    # The annotations that the handlers may change. For Services, the list matches the constants MARK and REQUEST in
+    # The annotations that the handlers may change. For Services, `npm run manifests` copies MARK and REQUEST of
     # model/names.ts. The handlers remove all these annotations when a user's Service leaves its group.
     - name: ownAnnotations
       expression: >-
@@ -124,12 +124,12 @@ spec:
         'controller.kubernetes.io/pod-deletion-cost'] :
         request.resource.resource == 'persistentvolumeclaims' ? ['redis-ha.io/pool'] :
         request.resource.resource == 'services' ?
-        ['redis-ha.io/master', 'redis-ha.io/history', 'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/halted',
-        'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/follows-master',
-        'redis-ha.io/restore', 'redis-ha.io/restoration', 'redis-ha.io/moves', 'redis-ha.io/joined-claims', 'redis-ha.io/carried',
-        'redis-ha.io/tuning',
-        'redis-ha.io/pod-hostname', 'redis-ha.io/first-selector',
-        'redis-ha.io/user-record', 'redis-ha.io/handover', 'redis-ha.io/promote', 'redis-ha.io/status', 'redis-ha.io/sentinel-slot'] : []
+        ['redis-ha.io/status', 'redis-ha.io/sentinel-slot', 'redis-ha.io/master', 'redis-ha.io/history',
+        'redis-ha.io/timelines', 'redis-ha.io/passwords', 'redis-ha.io/user-record', 'redis-ha.io/halted',
+        'redis-ha.io/moves', 'redis-ha.io/carried', 'redis-ha.io/joined-claims', 'redis-ha.io/tuning',
+        'redis-ha.io/restoration', 'redis-ha.io/exposed', 'redis-ha.io/original-selector', 'redis-ha.io/first-selector',
+        'redis-ha.io/follows-master', 'redis-ha.io/pod-hostname', 'redis-ha.io/original-publish-not-ready', 'redis-ha.io/handover',
+        'redis-ha.io/promote', 'redis-ha.io/restore'] : []
     # The changed keys that the handlers may not write. Removing load-balancer-source-ranges is allowed, because a
     # Service with that annotation cannot become ClusterIP. cloud.google.com/neg is allowed with the value that GKE adds
     # to new Services. That value has no effect without an Ingress.

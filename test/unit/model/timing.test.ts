@@ -206,56 +206,20 @@ describe("the boot scripts", () => {
       expect(handlersS * 1000).toBeGreaterThan(PROXIES.waitMs + TRANSFER.promoteWithinMs);
     });
 
-    test("holds writes for as long as the handlers do, and knows how long its own hand-over takes", () => {
+    test("knows how long its own hand-over takes", () => {
       const equalS = read("prestop", /now\) - from\)\) -le (\d+)/);
       const failoverS = read("prestop", /cli (\d+) "\$sentinel" "\$HA_SENTINEL_PORT" sentinel failover/);
       const promotionS = read("prestop", /now\) - waited\)\) -le (\d+)/);
-      expect(read("hold.sh", /^hold_ms=(\d+)/)).toBe(TRANSFER.holdMs);
       expect(2 * equalS + failoverS + promotionS).toBeLessThanOrEqual(attemptS);
     });
-  });
-
-  test.each([
-    "late",
-    "isolated",
-    "lost",
-    "close",
-    "stopped",
-    "working",
-    "busy",
-    "repeat",
-    "refreshDelay",
-    "pause",
-    "resignAfter",
-    "replicaCheck",
-    "settled",
-    "verdictMax",
-  ] as const)("the guard has the limit %s", (name) => {
-    const ticks = read("../guard/clock.h", new RegExp(` ${name.replace(/[A-Z]/g, "_$&").toUpperCase()} = (\\d+)`));
-    expect(ticks * read("../guard/clock.h", /TICK_MS = (\d+)/)).toBe(GUARD[`${name}Ms`]);
-  });
-
-  test("the scripts and the handlers agree on when a sentinel does not reach the master", () => {
-    expect(read("lib.sh", /^HA_UNANSWERED_MS=(\d+)/)).toBe(SENTINELS.unansweredMs);
   });
 
   test("a sentinel's answers about a former master expire before the new master can be down", () => {
     expect(5 * SENTINELS.askMs).toBeLessThan(GUARD.downAfterMs.lost);
   });
 
-  test("the scripts have the limits of the guard", () => {
-    expect(read("guard-task", /^CLOSE_MS=(\d+)/)).toBe(GUARD.closeMs);
-    expect(read("guard-task", /^STILL_LOST_MS=(\d+)/)).toBe(GUARD.stillLostMs);
-    expect(read("lib.sh", /^HA_LOST_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.lost);
-    expect(read("lib.sh", /^HA_BUSY_DOWN_AFTER_MS=(\d+)/)).toBe(GUARD.downAfterMs.busy);
-  });
-
   test("watch.sh ends a hold only when no handler can still promote and announce a successor", () => {
     expect(read("watch.sh", /held_since\)\) -gt (\d+)/) * 1000).toBeGreaterThan(TRANSFER.promoteWithinMs + FAILOVER.agreeMs);
-  });
-
-  test("watch.sh has the same default of down-after as the annotation", () => {
-    expect(read("watch.sh", /REDIS_HA_DOWN_AFTER_MS:-(\d+)/)).toBe(DOWN_AFTER_DEFAULT_MS);
   });
 
   test("watch.sh acts only after the time that the handlers need for a failover", () => {
@@ -267,10 +231,6 @@ describe("the boot scripts", () => {
 
   test("a sentinel starts before it counts as missing, even without a slot", () => {
     expect(read("sentinel", /REDIS_HA_SLOT_WAIT_S:-(\d+)/) * 1000).toBeLessThanOrEqual(SENTINELS.startMs);
-  });
-
-  test("tls.sh trusts the former CA for as long as the handlers", () => {
-    expect(read("tls.sh", /-mmin -(\d+)/) * 60_000).toBe(CERTIFICATES.formerMs);
   });
 
   test("all sentinels have had their turn to take up a certificate before a former one is reported", () => {
