@@ -203,9 +203,11 @@ export function electLeader(options: LeaderOptions): Leadership {
         continue;
       }
       try {
+        // Counted from the request, so that a slow answer leaves the next renewal all of its time.
+        const due = performance.now() + renewMs;
         await write(step.kind);
         refused = undefined;
-        await pause(renewMs);
+        await pause(Math.max(0, due - performance.now()));
       } catch (error) {
         noteFailure(error, step.kind);
         if (isConflict(error) || isNotFound(error)) await lookAgain();

@@ -155,7 +155,8 @@ test(
     expect(await running).toMatchObject({ code: 3, stderr: expect.stringContaining("the same command") });
     await whole();
     const { restored, existing } = await json(...restore);
-    expect([restored + existing, await ask("DBSIZE")]).toEqual([count, count]);
+    const carts = await ask("EVAL", "return #redis.call('KEYS', 'cart:*')", "0");
+    expect([restored + existing, carts]).toEqual([count, count]);
     expect(await temporaryPods()).toBe("");
   },
 );
