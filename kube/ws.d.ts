@@ -1,7 +1,7 @@
-/** The part of the package `ws` that exec.ts and port-forward.ts use. The package has no types. */
+/** The part of the package `ws` that this project uses. The package has no types. */
 declare module "ws" {
   import { EventEmitter } from "node:events";
-  import type { RequestOptions } from "node:https";
+  import type { RequestOptions, Server } from "node:https";
 
   export class WebSocket extends EventEmitter {
     constructor(url: URL, protocols: string[], options: RequestOptions & { perMessageDeflate: boolean });
@@ -10,6 +10,11 @@ declare module "ws" {
     ping(): void;
     pause(): void;
     resume(): void;
+    close(): void;
     terminate(): void;
+  }
+
+  export class WebSocketServer extends EventEmitter {
+    constructor(options: { server: Server });
   }
 }

@@ -1,4 +1,4 @@
-/** Runs a real API server, etcd and the EndpointSlice controller. There are no kubelets and no scheduler. */
+/** Runs a real API server, etcd and the EndpointSlice controller. There is no scheduler, and port-forwards.ts stands in for the kubelets. */
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Api, connectApi } from "../../scripts/cluster/api.ts";
@@ -55,5 +55,8 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
     "--kube-api-qps=1000",
     "--kube-api-burst=1000",
   ]);
+  // The API server's own certificate is valid for the loopback address.
+  const forwards = [process.execPath, join(import.meta.dirname, "port-forwards.ts"), join(layout.certs, "kube-apiserver")];
+  await startInside(layout, machine, forwards, { name: "port-forwards" });
   return { layout, api };
 }

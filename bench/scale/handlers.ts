@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { PAGE_PATH } from "../../handlers/page/server/page-paths.ts";
 import { MESSAGE, type Overview } from "../../handlers/page/wire.ts";
 import { ADMIN_PORT } from "../../model/names.ts";
+import { REASON } from "../../model/reasons.ts";
 import { bundle } from "../../scripts/bundle/bundle.ts";
 import { waitFor } from "../../scripts/cluster/cluster.ts";
 import { insideMachine } from "../../scripts/cluster/daemons.ts";
@@ -41,6 +42,7 @@ export class HandlersProcess {
   readonly inspector: string;
   readonly #child: ChildProcess;
   readonly #admin: string;
+  readonly #log: string;
   /** a command that prints the page's stream, which is served only on the loopback address */
   readonly #readPage: string[];
 
@@ -66,7 +68,8 @@ export class HandlersProcess {
       ...[bundled, "serve", "--no-webhook", `--kubeconfig=${kubeconfig}`, `--admin-port=${ADMIN_PORT + number}`],
       ...(options["watch-secrets"] === true ? ["--watch-secrets"] : []),
     ]);
-    const log = openSync(join(layout.logs, `redis-ha-${number}.log`), "a");
+    this.#log = join(layout.logs, `redis-ha-${number}.log`);
+    const log = openSync(this.#log, "a");
     const env = { ...process.env, ...environment(options.memory), POD_NAME: `redis-ha-${number}` };
     this.#child = spawn(program, args, { env, stdio: ["ignore", log, log] });
   }
@@ -74,6 +77,11 @@ export class HandlersProcess {
   /** CPU time so far, in ms. */
   get cpuMs(): number {
     return processCpuMs(this.#child.pid ?? 0);
+  }
+
+  /** How often it has stopped leading so far, however briefly. */
+  get lostLeases(): number {
+    return readFileSync(this.#log, "utf8").split(REASON.LeaseLost).length - 1;
   }
 
   /** The resident memory: now (VmRSS), or the highest so far (VmHWM). */

@@ -55,9 +55,19 @@ function requestsOf(layout: Layout, from: number, until: number): string[] {
   return auditLogFiles(layout)
     .flatMap((file) => readFileSync(file, "utf8").split("\n").slice(0, -1))
     .filter((line) => line.includes('"userAgent":"redis-ha/'))
-    .map((line) => JSON.parse(line) as { verb: string; objectRef?: { resource: string }; requestReceivedTimestamp: string })
+    .map(
+      (line) =>
+        JSON.parse(line) as {
+          verb: string;
+          objectRef?: { resource: string; subresource?: string };
+          requestReceivedTimestamp: string;
+        },
+    )
     .filter(({ requestReceivedTimestamp: at }) => Date.parse(at) >= from && Date.parse(at) < until)
-    .map(({ verb, objectRef }) => `${verb} ${objectRef?.resource ?? "/version"}`);
+    .map(
+      ({ verb, objectRef }) =>
+        `${verb} ${objectRef?.resource ?? "/version"}${objectRef?.subresource ? `/${objectRef.subresource}` : ""}`,
+    );
 }
 
 const TRIES = 3;

@@ -70,6 +70,7 @@ async function measure(bed: Bed): Promise<void> {
   if (parts.has("secrets")) await step("count rare requests", () => measureRareRequests(results, layout, startedAt));
   if (parts.has("single")) await phase(bed, "single failovers", leader, () => measureSingle(failovers));
   if (parts.has("answers")) await measureAnswers(results, layout, leader);
+  const lostBefore = leader.lostLeases;
   if (parts.has("together"))
     for (const [at, fault] of (["killed process", "lost node"] as const).entries()) {
       const tenth = names.filter((_, number) => number % 10 === (at + 1) % names.length);
@@ -86,7 +87,7 @@ async function measure(bed: Bed): Promise<void> {
   results.add("highest memory, MiB", { leader: leader.memoryMiB("VmHWM"), follower: follower.memoryMiB("VmHWM") });
   // Many failovers at once can keep the API server from renewing the Lease in time.
   const hasSwapped = (await follower.overview()).replica.leads;
-  results.add("the Lease has moved to the follower (1: yes)", Number(hasSwapped));
+  results.add("times that the leader lost its Lease in the faults", leader.lostLeases - lostBefore);
   const [killed, survivor] = hasSwapped ? [follower, leader] : [leader, follower];
   if (parts.has("leader")) await phase(bed, "killed leader", survivor, () => measureChange(killed, survivor, failovers));
   failovers.stop();

@@ -31,7 +31,8 @@ const PASSWORD = "the-password-of-all-groups";
 export async function createGroups(api: Client, names: readonly string[]): Promise<GroupPlan[]> {
   await api.create("/api/v1/namespaces", { metadata: { name: SYSTEM_NAMESPACE } });
   await api.create(`/api/v1/namespaces/${NAMESPACE}/serviceaccounts`, { metadata: { name: "default" } });
-  for (let at = 0; at < NODES; at += 1) await api.create(PATH.nodes(), { metadata: { name: nodeName(at) } });
+  const status = { addresses: [{ type: "InternalIP", address: "127.0.0.1" }] };
+  for (let at = 0; at < NODES; at += 1) await api.create(PATH.nodes(), { metadata: { name: nodeName(at) }, status });
   return await Promise.all(names.map((name, number) => createGroup(api, name, number)));
 }
 
