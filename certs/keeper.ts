@@ -6,7 +6,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../kube/client.ts";
-import { isConflict, isNotFound } from "../kube/error.ts";
+import { isConflict, undefinedIfNotFound } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
 import type { MutatingWebhookConfiguration, ObjectRef, Secret } from "../kube/types.ts";
 import { watchObjects } from "../kube/watch.ts";
@@ -220,10 +220,6 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
       await running;
     },
   };
-}
-
-function undefinedIfNotFound(error: unknown): undefined {
-  if (!isNotFound(error)) throw error;
 }
 
 function refOf(secret: Secret): ObjectRef {

@@ -1,5 +1,5 @@
 /** Finds the group that a command's argument means: GROUP, NAMESPACE/GROUP, or one of its objects as kubectl names it. */
-import { isNotFound, lacksRight } from "../kube/error.ts";
+import { lacksRight, undefinedIfNotFound } from "../kube/error.ts";
 import { PATH } from "../kube/paths.ts";
 import { withLabels } from "../kube/selector.ts";
 import type { Deployment, KubeObject } from "../kube/types.ts";
@@ -35,10 +35,9 @@ export async function resolveGroup(text: string, target: Target): Promise<GroupN
 
   const { namespace } = target;
   const name = literal.cluster;
-  const object = await target.kube.get<KubeObject>(kind.path(namespace, name)).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
+  const object = await target.kube.get<KubeObject>(kind.path(namespace, name)).catch(undefinedIfNotFound);
+  if (object === undefined)
     throw new Problem(`there is no ${kind.kind} ${name} in namespace ${namespace}; redis-ha status -A shows all groups`);
-  });
   const cluster = groupOfObject(object);
   if (cluster === undefined)
     throw new Problem(

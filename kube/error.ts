@@ -32,6 +32,16 @@ export const lacksRight = (error: unknown): error is KubeError =>
 /** Whether the object does not exist. */
 export const isNotFound = (error: unknown): boolean => hasStatus(error, 404);
 
+/** A `catch` callback for an object that may be missing. */
+export function undefinedIfNotFound(error: unknown): undefined {
+  if (!isNotFound(error)) throw error;
+}
+
+/** Like `undefinedIfNotFound`, but an object that this process may not read counts as missing too. */
+export function undefinedIfUnreadable(error: unknown): undefined {
+  if (!isNotFound(error) && !lacksRight(error)) throw error;
+}
+
 /**
  * Whether a write conflicts with the stored object. Status 409 means that the resourceVersion has changed or the name
  * exists. Status 422 counts if a JSON patch did not apply, because a `test` operation failed or a path is missing.

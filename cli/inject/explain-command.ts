@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import { LABEL } from "../../model/names.ts";
@@ -110,11 +110,10 @@ async function* explanationsOf(
 async function findPod(target: Target, text: string): Promise<JsonObject> {
   const { kube, namespace = "default" } = target;
   const podName = kindNamedIn(text)?.kind === "Pod" ? text.slice(text.indexOf("/") + 1) : text;
-  try {
-    if (!podName.includes("/")) return await kube.get<JsonObject>(PATH.pods(namespace, podName));
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
+  const named = podName.includes("/")
+    ? undefined
+    : await kube.get<JsonObject>(PATH.pods(namespace, podName)).catch(undefinedIfNotFound);
+  if (named !== undefined) return named;
   const group = await resolveGroup(text, target);
   const query = withLabels({ [LABEL.cluster]: group.cluster, [LABEL.redis]: "true" });
   const { items } = await kube.list<JsonObject>(PATH.pods(group.namespace), { query });

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { DaemonSet, Deployment, KubeObject, MutatingWebhookConfiguration } from "../../kube/types.ts";
 import { SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
@@ -104,11 +104,8 @@ function namespaces(text: string): string[] {
   return names;
 }
 
-const exists = ({ kube }: Target, object: KubeObject): Promise<boolean> =>
-  kube.get(pathOf(object)).then(
-    () => true,
-    (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
-  );
+const exists = async ({ kube }: Target, object: KubeObject): Promise<boolean> =>
+  (await kube.get(pathOf(object)).catch(undefinedIfNotFound)) !== undefined;
 
 /**
  * Deletes the object if it exists. Checks first, so that a user needs the right to delete only if the object exists.

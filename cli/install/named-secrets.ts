@@ -1,14 +1,13 @@
 /** Finds out whether an installation is limited to named Secrets (docs/design/security.md). */
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { pathOf, SECRETS_ROLE } from "./manifests.ts";
 
 /**
  * Whether redis-ha was installed with `--only-named-secrets`, which leaves SECRETS_ROLE without rules. Returns false
  * if redis-ha is not installed. Rejects after any API error other than 404.
  */
-export const hasOnlyNamedSecrets = (kube: Kube): Promise<boolean> =>
-  kube.get<{ rules?: readonly unknown[] | null }>(pathOf(SECRETS_ROLE)).then(
-    ({ rules }) => (rules ?? []).length === 0,
-    (error: unknown) => (isNotFound(error) ? false : Promise.reject(error)),
-  );
+export async function hasOnlyNamedSecrets(kube: Kube): Promise<boolean> {
+  const role = await kube.get<{ rules?: readonly unknown[] | null }>(pathOf(SECRETS_ROLE)).catch(undefinedIfNotFound);
+  return role !== undefined && (role.rules ?? []).length === 0;
+}

@@ -1,7 +1,7 @@
 /** Waits while the namespace of redis-ha is being deleted. A terminating namespace accepts no new objects. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { Problem } from "../exit.ts";
 import { progress } from "../terminal.ts";
@@ -31,11 +31,6 @@ export async function untilNotTerminating(kube: Pick<Kube, "get">, withinMs: num
 }
 
 async function isTerminating(kube: Pick<Kube, "get">): Promise<boolean> {
-  try {
-    const { metadata } = await kube.get<Namespace>(`/api/v1/namespaces/${SYSTEM_NAMESPACE}`);
-    return metadata?.deletionTimestamp !== undefined;
-  } catch (error) {
-    if (isNotFound(error)) return false;
-    throw error;
-  }
+  const namespace = await kube.get<Namespace>(`/api/v1/namespaces/${SYSTEM_NAMESPACE}`).catch(undefinedIfNotFound);
+  return namespace?.metadata?.deletionTimestamp !== undefined;
 }

@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { GroupCertificate, InspectedCertificate } from "../../certs/group-certificate.ts";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
@@ -156,10 +156,7 @@ export class GroupTls {
   async #read(name: string, entry: Entry): Promise<void> {
     if (this.#entries.get(name) !== entry) return;
     const { kube, group, source, tls } = this.#options;
-    const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    });
+    const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch(undefinedIfNotFound);
     // Stop if `forget` removed the entry during the request. Memory reserved for a removed entry would never be freed.
     if (this.#entries.get(name) !== entry) return;
     if (secret === undefined) {

@@ -5,7 +5,7 @@
 
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { Service } from "../../kube/types.ts";
@@ -117,10 +117,7 @@ export class KeptPasswords {
   async read(): Promise<readonly string[]> {
     const { kube, group, source } = this.#options;
     const path = PATH.services(group.namespace, source.masterServiceName());
-    const service = await readPart(kube, path, withOnlyPasswords).catch((error: unknown) => {
-      if (isNotFound(error)) return undefined;
-      throw error;
-    });
+    const service = await readPart(kube, path, withOnlyPasswords).catch(undefinedIfNotFound);
     const passwords = await passwordsOn(kube, group, service);
     this.#last = { text: service?.metadata?.annotations?.[MARK.passwords], passwords };
     return passwords;

@@ -6,7 +6,7 @@
  * the Secret also keeps where the password was found (`where`), and which likelier place that server has refused
  * (`refusedGuess`). Later updates then read the same place, although no server can be asked any more.
  */
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import type { PodFact } from "../../model/facts.ts";
@@ -117,13 +117,7 @@ export class PasswordCopy {
   }
 
   #data(path: string): Promise<Secret["data"]> {
-    return this.#options.kube.get<Secret>(path).then(
-      ({ data }) => data ?? {},
-      (error: unknown) => {
-        if (isNotFound(error)) return undefined;
-        throw error;
-      },
-    );
+    return this.#options.kube.get<Secret>(path).then(({ data }) => data ?? {}, undefinedIfNotFound);
   }
 
   async #write({ password, where, refusedGuess }: FoundPassword, isNew: boolean): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import type { Kube } from "../../kube/client.ts";
-import { isNotFound } from "../../kube/error.ts";
+import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Secret } from "../../kube/types.ts";
 import type { GroupId } from "../../model/facts.ts";
@@ -39,10 +39,7 @@ export class NoPassword extends Error {
 
 /** The password in the Secret; undefined if there is no Secret. Throws NoPassword, and the API server's errors. */
 export async function readPassword(kube: Kube, group: GroupId, { name, key }: SecretPlace): Promise<string | undefined> {
-  const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch((error: unknown) => {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  });
+  const secret = await kube.get<Secret>(PATH.secrets(group.namespace, name)).catch(undefinedIfNotFound);
   if (secret === undefined) return undefined;
   const value = secret.data?.[key];
   if (value === undefined) throw new NoPassword(`${group.namespace}/${name}`, `has no key ${key}`);

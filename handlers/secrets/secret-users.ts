@@ -2,7 +2,7 @@
  * Finds out which users come from the Secret of the annotation `users-from`. Each pod sets these by itself, at a time
  * that its kubelet chooses. So they must not be copied from the master, which may be the last to learn of a change.
  */
-import { isNotFound, lacksRight } from "../../kube/error.ts";
+import { lacksRight, undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { readPart } from "../../kube/read-part.ts";
 import type { Secret } from "../../kube/types.ts";
@@ -58,11 +58,8 @@ export class SecretUsersReader {
   async #read(secrets: readonly string[], lists: readonly UserRules[]): Promise<void> {
     const { kube, group } = this.#options;
     this.#notBefore = Number.POSITIVE_INFINITY;
-    const read = (name: string): Promise<string[]> =>
-      readPart(kube, PATH.secrets(group.namespace, name), namesIn).catch((error: unknown) => {
-        if (isNotFound(error)) return [];
-        throw error;
-      });
+    const read = async (name: string): Promise<string[]> =>
+      (await readPart(kube, PATH.secrets(group.namespace, name), namesIn).catch(undefinedIfNotFound)) ?? [];
     const listed = (await Promise.all(secrets.map(read))).flat();
     // A user that was removed from the Secret stays the Secret's until no server has it any more.
     const lingering = [...this.#known.names].filter((name) => lists.some((list) => list.has(name)));

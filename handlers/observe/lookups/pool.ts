@@ -1,6 +1,6 @@
 /** Reads the claims of a pool, with their storage classes and volumes. */
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
-import { isNotFound, lacksRight } from "../../../kube/error.ts";
+import { lacksRight, undefinedIfUnreadable } from "../../../kube/error.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../kube/types.ts";
@@ -50,9 +50,7 @@ export async function readVolumes(kube: Kube, { claims }: Pool, nodes: Nodes): P
   const volumes = new Map<string, VolumeFact>();
   for (const [name, { spec }] of claims) {
     if (!spec?.volumeName) continue;
-    const volume = await kube.get<PersistentVolume>(PATH.persistentVolumes(spec.volumeName)).catch((error: unknown) => {
-      if (!isNotFound(error) && !lacksRight(error)) throw error;
-    });
+    const volume = await kube.get<PersistentVolume>(PATH.persistentVolumes(spec.volumeName)).catch(undefinedIfUnreadable);
     volumes.set(name, volumeFact(volume ?? {}));
     const required = volume?.spec?.nodeAffinity?.required;
     if (required !== undefined)

@@ -1,5 +1,5 @@
 /** Reads how many pods a group's workloads want, while the group has too few pods or starts while a volume has none. */
-import { isNotFound, lacksRight } from "../../../kube/error.ts";
+import { undefinedIfUnreadable } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { PersistentVolumeClaim } from "../../../kube/types.ts";
 import type { GroupFacts, MasterRecord } from "../../../model/facts.ts";
@@ -32,7 +32,7 @@ export function lookUpScale(options: Options): (facts: GroupFacts) => ScaleFacts
     const found: WorkloadFact[] = [];
     // One after the other, because a workload can be a megabyte large.
     for (const name of names) {
-      const workload = await readWorkload(options.kube, options.group.namespace, name).catch(ifAbsent);
+      const workload = await readWorkload(options.kube, options.group.namespace, name).catch(undefinedIfUnreadable);
       if (workload !== undefined) found.push(workload);
     }
     return { workloads: found, unstarted: missing && (await readUnstarted(options, missing)) };
@@ -55,19 +55,17 @@ export function lookUpScale(options: Options): (facts: GroupFacts) => ScaleFacts
 
 async function readUnstarted({ kube, group }: Options, { pod, volume = "" }: MasterRecord): Promise<UnstartedVolume | undefined> {
   const name = workloadInName(pod);
-  const workload = name && (await readWorkload(kube, group.namespace, name).catch(ifAbsent));
+  // Without the right to read, a recovery must not wait for ever.
+  const workload = name && (await readWorkload(kube, group.namespace, name).catch(undefinedIfUnreadable));
   if (workload === undefined) return undefined;
   const place = workload.kind === "StatefulSet" ? placeInStatefulSet(pod) : undefined;
   const neededReplicas = place ? place.ordinal - workload.firstOrdinal + 1 : 1;
   if (workload.replicas >= neededReplicas) return undefined;
-  const claim = await kube.get<PersistentVolumeClaim>(PATH.persistentVolumeClaims(group.namespace, volume)).catch(ifAbsent);
+  const claim = await kube
+    .get<PersistentVolumeClaim>(PATH.persistentVolumeClaims(group.namespace, volume))
+    .catch(undefinedIfUnreadable);
   const exists = claim !== undefined && claim.metadata?.deletionTimestamp === undefined;
   return exists ? { claim: volume, workload, neededReplicas } : undefined;
-}
-
-/** Without the right to read, a recovery must not wait for ever. */
-function ifAbsent(error: unknown): undefined {
-  if (!isNotFound(error) && !lacksRight(error)) throw error;
 }
 
 /** The last master, if no pod has its volume. A pool hands that volume out itself (docs/design/data.md). */

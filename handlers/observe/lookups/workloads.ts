@@ -3,7 +3,7 @@
  * neither list nor watch them.
  */
 import type { Kube, RequestOptions } from "../../../kube/client.ts";
-import { isNotFound } from "../../../kube/error.ts";
+import { undefinedIfNotFound } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Deployment, StatefulSet } from "../../../kube/types.ts";
 import { isRollingOut, pendingReplicas } from "../../../model/adoption/growth.ts";
@@ -41,10 +41,7 @@ export function findWorkload(
   namespace: string,
   workload: WorkloadName,
 ): Promise<WorkloadFact | undefined> {
-  return readWorkload(kube, namespace, workload).catch((error: unknown) => {
-    if (!isNotFound(error)) throw error;
-    return undefined;
-  });
+  return readWorkload(kube, namespace, workload).catch(undefinedIfNotFound);
 }
 
 /** Pure. */
