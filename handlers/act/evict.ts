@@ -1,21 +1,12 @@
 import { requestEviction } from "../../kube/eviction.ts";
-import { PATH } from "../../kube/paths.ts";
 import { MARK } from "../../model/names.ts";
 import type { EvictAction, RecordMovesAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, NOT_LEADING, refused } from "./context.ts";
-import { patched } from "./marks.ts";
+import { annotateUnchanged, patched } from "./marks.ts";
 
-export async function recordMoves(context: ActContext, { record }: RecordMovesAction | EvictAction): Promise<ActResult> {
-  const service = context.facts.masterService;
-  if (service === undefined) return refused("the master Service does not exist");
-  return patched(
-    `service ${service.name}`,
-    context.kube.mergePatch(PATH.services(context.group.namespace, service.name), {
-      metadata: { resourceVersion: service.resourceVersion, annotations: { [MARK.moves]: JSON.stringify(record) } },
-    }),
-  );
-}
+export const recordMoves = (context: ActContext, { record }: RecordMovesAction | EvictAction): Promise<ActResult> =>
+  annotateUnchanged(context, { [MARK.moves]: JSON.stringify(record) });
 
 /** Writes the record first. That write is conditional, so it fails after a change of master or another eviction. */
 export async function evict(context: ActContext, action: EvictAction): Promise<ActResult> {

@@ -39,12 +39,8 @@ export async function breakCopy(context: ActContext, { server, ips, message }: B
   if (link === undefined) return refused(`redis-ha is not connected to ${server.name}`);
   if (!context.leading()) return refused(NOT_LEADING);
   const [list] = await link.all([["CLIENT", "LIST", "TYPE", "replica"]]);
-  const kills = connectionsOf(ips, typeof list === "string" ? list : "", server.address.ip).map((id) => [
-    "CLIENT",
-    "KILL",
-    "ID",
-    id,
-  ]);
+  const ids = connectionsOf(ips, typeof list === "string" ? list : "", server.address.ip);
+  const kills = ids.map((id) => ["CLIENT", "KILL", "ID", id]);
   if (kills.length === 0) return refused(`the full sync from ${server.name} has ended already`);
   const error = (await link.all(kills)).find((reply) => reply instanceof Error);
   if (error !== undefined) return failed(`the full sync from ${server.name} could not be aborted: ${messageOf(error)}`);

@@ -40,8 +40,8 @@ export async function markPod(context: ActContext, action: MarkPodAction): Promi
     pod.hasRedis && { labels: { [LABEL.role]: null }, annotations: { [DELETION_COST]: null } };
   const conditions = [
     ...(inSync === undefined ? [] : [inSyncCondition(inSync)]),
-    ...(givenUp === undefined ? [] : [givenUpCondition(givenUp)]),
-    ...(mayEnd === undefined ? [] : [mayEndCondition(mayEnd)]),
+    ...(givenUp === undefined ? [] : [condition(GIVEN_UP, givenUp, givenUp ? REASON.PodGivenUp : "Answers")]),
+    ...(mayEnd === undefined ? [] : [condition(MAY_END, mayEnd, mayEnd ? "SuccessorHasData" : "OnlyCopy")]),
   ];
   const result = await patched(
     `pod ${pod.name}`,
@@ -64,28 +64,18 @@ export async function markPod(context: ActContext, action: MarkPodAction): Promi
   return result;
 }
 
-const givenUpCondition = (givenUp: boolean): object => ({
-  type: GIVEN_UP,
-  status: givenUp ? "True" : "False",
-  reason: givenUp ? REASON.PodGivenUp : "Answers",
+const condition = (type: string, isTrue: boolean, reason: string): object => ({
+  type,
+  status: isTrue ? "True" : "False",
+  reason,
   lastTransitionTime: new Date().toISOString(),
 });
 
-const mayEndCondition = (mayEnd: boolean): object => ({
-  type: MAY_END,
-  status: mayEnd ? "True" : "False",
-  reason: mayEnd ? "SuccessorHasData" : "OnlyCopy",
-  lastTransitionTime: new Date().toISOString(),
-});
-
-const inSyncCondition = (inSync: boolean) => ({
-  type: IN_SYNC_GATE,
-  status: inSync ? "True" : "False",
-  reason: inSync ? "InSync" : "NotInSync",
+const inSyncCondition = (inSync: boolean): object => ({
+  ...condition(IN_SYNC_GATE, inSync, inSync ? "InSync" : "NotInSync"),
   message: inSync
     ? "the pod is the master or an up-to-date replica, or it waits for a master and must be Ready so that the next pod can start"
     : "the pod is not up to date with the master",
-  lastTransitionTime: new Date().toISOString(),
 });
 
 export async function markService(context: ActContext, action: MarkServiceAction): Promise<ActResult> {
@@ -93,16 +83,12 @@ export async function markService(context: ActContext, action: MarkServiceAction
   if (service === undefined) return refused("the master Service does not exist");
   const cleared = Object.fromEntries(action.clearRequests.map((request) => [REQUEST[request], null]));
   const halted = haltText(action.halted);
-  const removesRequest = action.clearRequests.length > 0;
-  if (service.halted === halted && !removesRequest) return DONE;
-  // Without this condition, the patch would also remove a request that a user has made since the facts were read.
-  const condition = removesRequest ? { resourceVersion: service.resourceVersion } : {};
-  return patched(
-    `service ${service.name}`,
-    context.kube.mergePatch(PATH.services(context.group.namespace, service.name), {
-      metadata: { ...condition, annotations: { [MARK.halted]: halted ?? null, ...cleared } },
-    }),
-  );
+  const annotations = { [MARK.halted]: halted ?? null, ...cleared };
+  // An unconditional patch would also remove a request that a user has made since the facts were read.
+  if (action.clearRequests.length > 0) return annotateUnchanged(context, annotations);
+  if (service.halted === halted) return DONE;
+  const path = PATH.services(context.group.namespace, service.name);
+  return patched(`service ${service.name}`, context.kube.mergePatch(path, { metadata: { annotations } }));
 }
 
 /**
@@ -130,22 +116,18 @@ export function recordOfAddress(ip: string, epoch: number, since: string): Maste
 }
 
 export const recordClaims = (context: ActContext, { joined }: RecordClaimsAction): Promise<ActResult> =>
-  annotateUnchanged(context, MARK.joined, joinedClaimsText(joined));
+  annotateUnchanged(context, { [MARK.joined]: joinedClaimsText(joined) });
 
 export const recordTuning = (context: ActContext, { tuning }: RecordTuningAction): Promise<ActResult> =>
-  annotateUnchanged(context, MARK.tuning, JSON.stringify(tuning));
+  annotateUnchanged(context, { [MARK.tuning]: JSON.stringify(tuning) });
 
 const writeRecord = (context: ActContext, record: MasterRecord): Promise<ActResult> =>
-  annotateUnchanged(context, MARK.master, JSON.stringify(record));
+  annotateUnchanged(context, { [MARK.master]: JSON.stringify(record) });
 
-/** Writes an annotation of the master Service, unless the Service has changed since the facts were read. */
-async function annotateUnchanged(context: ActContext, key: string, value: string): Promise<ActResult> {
+/** Writes annotations of the master Service, unless the Service has changed since the facts were read. */
+export async function annotateUnchanged(context: ActContext, annotations: Record<string, string | null>): Promise<ActResult> {
   const service = context.facts.masterService;
   if (service === undefined) return refused("the master Service does not exist");
-  return patched(
-    `service ${service.name}`,
-    context.kube.mergePatch(PATH.services(context.group.namespace, service.name), {
-      metadata: { resourceVersion: service.resourceVersion, annotations: { [key]: value } },
-    }),
-  );
+  const patch = { metadata: { resourceVersion: service.resourceVersion, annotations } };
+  return patched(`service ${service.name}`, context.kube.mergePatch(PATH.services(context.group.namespace, service.name), patch));
 }

@@ -19,23 +19,27 @@ import { REASON } from "../../model/reasons.ts";
 import { messageOf } from "../../model/text/error.ts";
 import { SENTINELS } from "../../model/timing.ts";
 import { mayBeReset } from "../decide/rules/sentinel-settings.ts";
+import type { Link } from "../redis/link.ts";
 import { flatFields } from "../redis/reply-fields.ts";
 import { type ActContext, type ActResult, DONE, failed, NOT_LEADING, refused, sentinelLink } from "./context.ts";
 import { askSentinel, introduce, sayHello } from "./hello.ts";
 import { askVote } from "./votes.ts";
 
-const notConnected = ({ pod }: MemberFact): ActResult => refused(`redis-ha is not connected to sentinel ${pod.name}`);
+/** Runs `work` on the link to a member's sentinel. An error makes the action fail. */
+async function onSentinel(context: ActContext, member: MemberFact, work: (link: Link) => Promise<ActResult>): Promise<ActResult> {
+  const link = sentinelLink(context, member);
+  if (link === undefined) return refused(`redis-ha is not connected to sentinel ${member.pod.name}`);
+  return await work(link).catch((error: unknown) => failed(`sentinel ${member.pod.name}: ${messageOf(error)}`));
+}
 
 /**
  * Makes a sentinel watch the group's master. Sends MONITOR and SET in one pipeline, so that a crash of this process
  * cannot separate them. Without the password from SET, the sentinel would report the master as down.
  */
-export async function monitor(context: ActContext, action: MonitorAction): Promise<ActResult> {
-  const link = sentinelLink(context, action.member);
-  if (link === undefined) return notConnected(action.member);
+export function monitor(context: ActContext, action: MonitorAction): Promise<ActResult> {
   const name = context.links.masterName;
   const { master, settings } = action;
-  try {
+  return onSentinel(context, action.member, async (link) => {
     const answers = await link.all(
       [
         ...(action.replace ? [["SENTINEL", "REMOVE", name]] : []),
@@ -51,9 +55,7 @@ export async function monitor(context: ActContext, action: MonitorAction): Promi
     if (context.facts.settings.promotion !== "sentinel") await meetPeers(context, action);
     context.log(REASON.SentinelConfigured, "sentinel watches the master", { pod: action.member.pod.name, master: master.ip });
     return DONE;
-  } catch (error) {
-    return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);
-  }
+  });
 }
 
 /**
@@ -92,11 +94,9 @@ const PERIOD = { pingPeriodMs: "ping-period", infoPeriodMs: "info-period", askPe
  * SENTINEL SET includes the password, because redis-ha cannot read the password back to check it. Setting the password
  * causes a harmless reconnect (sentinel.c, dropInstanceConnections).
  */
-export async function setSentinel(context: ActContext, action: SetSentinelAction): Promise<ActResult> {
-  const link = sentinelLink(context, action.member);
-  if (link === undefined) return notConnected(action.member);
+export function setSentinel(context: ActContext, action: SetSentinelAction): Promise<ActResult> {
   const options = optionsOf(action.settings);
-  try {
+  return onSentinel(context, action.member, async (link) => {
     if (options.length > 0)
       await link.call(
         ["SENTINEL", "SET", context.links.masterName, ...authentication(context, action.member), ...options],
@@ -106,9 +106,7 @@ export async function setSentinel(context: ActContext, action: SetSentinelAction
     for (const [name, ms] of Object.entries(action.periods))
       await link.call(["SENTINEL", "DEBUG", PERIOD[name as keyof typeof PERIOD], String(ms)], SENTINELS.commandMs);
     return DONE;
-  } catch (error) {
-    return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);
-  }
+  });
 }
 
 const OPTION = {
@@ -136,16 +134,14 @@ function authentication({ links: { password, own } }: ActContext, { pod }: Membe
  * epoch, and rediscovers the replicas from the master's next INFO. Meanwhile the other sentinels can fail over, if they
  * are a majority.
  */
-export async function forget(context: ActContext, action: ForgetAction): Promise<ActResult> {
-  const link = sentinelLink(context, action.member);
-  if (link === undefined) return notConnected(action.member);
+export function forget(context: ActContext, action: ForgetAction): Promise<ActResult> {
   const self = action.member.sentinel?.state === "up" ? action.member.sentinel.myId : "";
   const peers = action.peers.flatMap(({ pod, sentinel }) =>
     sentinel?.state === "up" && sentinel.myId !== self && pod.ip !== undefined
       ? [{ ip: pod.ip, port: SENTINEL_PORT, runId: sentinel.myId }]
       : [],
   );
-  try {
+  return onSentinel(context, action.member, async (link) => {
     // An earlier action of this round may have changed the master, or begun an election, which a reset would abort.
     const answer = await askSentinel(context, action.member);
     const watched = answer === "silent" ? undefined : answer.master;
@@ -156,23 +152,19 @@ export async function forget(context: ActContext, action: ForgetAction): Promise
     if (context.facts.settings.promotion !== "sentinel")
       for (const peer of [...peers, ...action.silentPeers]) await introduce(context, action.member, peer, action.monitored);
     return DONE;
-  } catch (error) {
-    return failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`);
-  }
+  });
 }
 
 /**
  * Makes a sentinel start a failover. Used with the setting `promotion: sentinel`, and as a fallback when promotions by
  * redis-ha have failed. After the fallback, the policy `failover` announces the new master (docs/design/failover.md).
  */
-export async function sentinelFailover(context: ActContext, action: SentinelFailoverAction): Promise<ActResult> {
-  const link = sentinelLink(context, action.sentinel);
-  if (link === undefined) return notConnected(action.sentinel);
-  if (!context.leading()) return refused(NOT_LEADING);
-  const id = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.myId : "";
-  // In the fallback, make the other sentinels vote for this sentinel, so that they start no election of their own.
-  await Promise.all(action.voters.map((member) => askVote(context, member, action.epoch, id)));
-  try {
+export function sentinelFailover(context: ActContext, action: SentinelFailoverAction): Promise<ActResult> {
+  return onSentinel(context, action.sentinel, async (link) => {
+    if (!context.leading()) return refused(NOT_LEADING);
+    const id = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.myId : "";
+    // In the fallback, make the other sentinels vote for this sentinel, so that they start no election of their own.
+    await Promise.all(action.voters.map((member) => askVote(context, member, action.epoch, id)));
     // Check that the master is unchanged. If another sentinel has just promoted a replica, a second failover would
     // replace that healthy master and lose its writes.
     const watched = action.sentinel.sentinel?.state === "up" ? action.sentinel.sentinel.master?.address : undefined;
@@ -185,25 +177,24 @@ export async function sentinelFailover(context: ActContext, action: SentinelFail
       `redis-ha started a failover on sentinel ${action.sentinel.pod.name}: ${action.message}`,
     );
     return DONE;
-  } catch (error) {
-    return failed(`sentinel ${action.sentinel.pod.name}: ${messageOf(error)}`);
-  }
+  });
 }
 
 /**
  * Stops the sentinel with SHUTDOWN. The kubelet restarts the container, and the sentinel continues with its saved
  * configuration.
  */
-export async function restartSentinel(context: ActContext, action: RestartSentinelAction): Promise<ActResult> {
-  const link = sentinelLink(context, action.member);
-  if (link === undefined) return notConnected(action.member);
-  try {
-    await link.call(["SHUTDOWN"], SENTINELS.commandMs);
-    return failed(`sentinel ${action.member.pod.name} did not stop after SHUTDOWN`);
-  } catch (error) {
-    // A server that stops closes the connection without an answer.
-    return link.state === "up" ? failed(`sentinel ${action.member.pod.name}: ${messageOf(error)}`) : DONE;
-  }
+export function restartSentinel(context: ActContext, action: RestartSentinelAction): Promise<ActResult> {
+  return onSentinel(context, action.member, async (link) => {
+    try {
+      await link.call(["SHUTDOWN"], SENTINELS.commandMs);
+      return failed(`sentinel ${action.member.pod.name} did not stop after SHUTDOWN`);
+    } catch (error) {
+      // A server that stops closes the connection without an answer.
+      if (link.state === "up") throw error;
+      return DONE;
+    }
+  });
 }
 
 /**
