@@ -6,8 +6,8 @@
 import { createPrivateKey, KeyObject, randomBytes, type webcrypto } from "node:crypto";
 
 export interface PemPair {
-  cert: string;
-  key: string;
+  readonly cert: string;
+  readonly key: string;
 }
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;

@@ -3,13 +3,12 @@
  * hold different Leases, so the Leases alone do not prevent that.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Kube } from "../kube/client.ts";
 import { PATH } from "../kube/paths.ts";
 import { withLabels } from "../kube/selector.ts";
 import type { KubeObject, Pod } from "../kube/types.ts";
 import { HANDLERS_FOR, HANDLERS_LABELS } from "../model/names.ts";
 import { hasEnded } from "../model/workloads/job-pods.ts";
-import type { Logger } from "../report/log.ts";
+import type { HandlersOptions } from "./options.ts";
 
 const ASK_EVERY_MS = 500;
 const HOW_TO_CONTINUE =
@@ -31,13 +30,7 @@ export function competingPods(pods: readonly Pod[], handlersFor: string | undefi
     .map(({ metadata }) => metadata?.name ?? "");
 }
 
-interface Options {
-  readonly kube: Kube;
-  readonly log: Logger;
-  /** the namespace of redis-ha */
-  readonly namespace: string;
-  readonly handlersFor?: string | undefined;
-}
+type Options = Pick<HandlersOptions, "kube" | "log" | "namespace" | "handlersFor">;
 
 /**
  * Resolves when no competing pod exists. Never rejects. The caller need not check again later: a new competing pod runs

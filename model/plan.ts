@@ -8,7 +8,7 @@ import type { Address, MemberFact, Monitored, OutsiderFact, PeerSeen, PodFact, R
 import type { Memory } from "./memory.ts";
 import type { LOST_SLOT } from "./names.ts";
 import type { Reason } from "./reasons.ts";
-import type { BreakCopyAction, RecordTuningAction, TuneCopiesAction } from "./servers/full-sync-actions.ts";
+import type { BreakCopyAction, CopyServer, RecordTuningAction, TuneCopiesAction } from "./servers/full-sync-actions.ts";
 import type { UserChange } from "./users/acl-users.ts";
 import type { ChangePasswordAction, SettlePasswordsAction, SpreadPasswordAction } from "./users/passwords.ts";
 import type { SetUsersAction } from "./users/separate-users.ts";
@@ -199,11 +199,8 @@ export interface CopyUsersAction {
   readonly save: boolean;
 }
 
-/** One of the two servers of an adoption or a release. `name` and `uid` are those of its pod. */
-export interface ComparedServer {
-  readonly name: string;
-  readonly uid: string;
-  readonly address: Address;
+/** One of the two servers of an adoption or a release. */
+export interface ComparedServer extends CopyServer {
   readonly redis: RedisUp;
 }
 
@@ -215,12 +212,7 @@ export interface CarryOverAction {
   readonly differences: readonly Difference[];
 }
 
-export interface SentinelSettings {
-  readonly quorum: number;
-  readonly downAfterMs: number;
-  readonly failoverTimeoutMs: number;
-  readonly parallelSyncs: number;
-}
+export type SentinelSettings = Pick<Monitored, "quorum" | "downAfterMs" | "failoverTimeoutMs" | "parallelSyncs">;
 
 /** The intervals of a sentinel. They are run-time values (SENTINEL DEBUG), lost when it restarts. */
 export interface SentinelPeriods {

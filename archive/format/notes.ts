@@ -1,16 +1,13 @@
 /** Empty objects whose names say something about a history. They belong to no chain (docs/archive-format.md). Pure. */
+
+import type { GroupId } from "../../model/facts.ts";
 import { type Entry, parseKey, prefixOf } from "./names.ts";
 
 const GROUP = /^v1\/([\w.-]+)\/0{13}_group_([-a-z0-9]+)_([\w.-]+)$/;
 const LOST = /^(v1\/[\w.-]+\/\d{13}_)lost_(.*)$/;
 const PREFIX = /v1\/[\w.-]+\/\d{13}_/;
 
-export interface GroupNote {
-  readonly namespace: string;
-  readonly cluster: string;
-}
-
-export const groupNote = (history: string, { namespace, cluster }: GroupNote): string =>
+export const groupNote = (history: string, { namespace, cluster }: GroupId): string =>
   `${prefixOf(history, 0)}_group_${namespace}_${cluster}`;
 
 /** The note with which a user gives up this damaged object. */
@@ -19,7 +16,7 @@ export const damageNote = (key: string): string => key.replace(PREFIX, "$&lost_"
 export const missingNote = (message: string): string => `${PREFIX.exec(message)?.[0]}lost_`;
 
 export class Notes {
-  readonly groups = new Map<string, GroupNote>();
+  readonly groups = new Map<string, GroupId>();
   /** the damaged objects that were given up. Their names still tell which time is lost */
   readonly givenUp: Entry[] = [];
   /** the keys of the objects that were given up, and their prefixes */

@@ -4,11 +4,12 @@
  */
 import { randomBytes } from "node:crypto";
 import type { ArchiveSummary, Recording } from "../../model/archive/archiver.ts";
+import type { GroupId } from "../../model/facts.ts";
 import { framesOfFile } from "../format/blocks.ts";
 import { History, sinceOf } from "../format/history.ts";
 import { FORMAT, MIB } from "../format/limits.ts";
 import { type Base, type Entry, keyOf } from "../format/names.ts";
-import { type GroupNote, groupNote } from "../format/notes.ts";
+import { groupNote } from "../format/notes.ts";
 import { needsBase } from "../format/upkeep-plan.ts";
 import { pagesOf } from "../read/objects.ts";
 import type { Store } from "../store/store.ts";
@@ -28,7 +29,7 @@ import { keepUp } from "./upkeep.ts";
 export interface RecorderOptions {
   readonly store: Store;
   readonly owner: string;
-  readonly group?: GroupNote | undefined;
+  readonly group?: GroupId | undefined;
   readonly retentionMs: number;
   /** called for each connection, because passwords and certificates change */
   readonly endpoint: () => Endpoint | Promise<Endpoint>;

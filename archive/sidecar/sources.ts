@@ -6,18 +6,15 @@ import { type ArchiverSettings, type RedisLocation, SECRET_FILES, shortLocation 
 import { RedisSource } from "../play/redis-source.ts";
 import { type Source, SourceError } from "../play/source.ts";
 import { readTarget } from "../play/target.ts";
-import { archiveSource } from "../read/source.ts";
+import { type ArchiveWish, archiveSource } from "../read/source.ts";
 import { sourceHashOf, storeOrigin } from "../record/origin.ts";
 import { openStore, type Store } from "../store/store.ts";
 import type { Endpoint } from "../stream/connection.ts";
 
 export type Annotated = "archive" | "from";
 
-export interface Wanted {
+export interface Wanted extends Pick<ArchiveWish, "time" | "owner" | "history"> {
   readonly source: Annotated;
-  readonly time?: number | undefined;
-  readonly owner?: string | undefined;
-  readonly history?: string | undefined;
 }
 
 export const whyMissing = ({ problems }: ArchiverSettings, which: Annotated): string =>

@@ -1,13 +1,9 @@
 /** Advice about a group's Secrets, and about the handlers' rights. */
 import { GROUPS_ROLE, HANDLERS_ACCOUNT, SECRET_KEY, TLS_FILES } from "../names.ts";
 import { shell } from "../text/shell.ts";
+import type { SecretPlace } from "../users/passwords.ts";
 import { change, command, joined, look, say, type Wording } from "./advice.ts";
 import { type AdvisedWorkload, inNamespace } from "./kubectl.ts";
-
-interface SecretKey {
-  readonly name: string;
-  readonly key: string;
-}
 
 /** A running container that has a password in its environment. */
 interface PasswordHolder {
@@ -34,7 +30,7 @@ export const createPasswordSecret = (namespace: string, secret: string): Wording
 export const ON_SECRETS = {
   // If `kubectl exec` fails, the command must not store an empty password.
   putPasswordBack: change(
-    (namespace: string, { name, key }: SecretKey, holder: PasswordHolder | undefined, secretExists: boolean) => {
+    (namespace: string, { name, key }: SecretPlace, holder: PasswordHolder | undefined, secretExists: boolean) => {
       const value = holder === undefined ? "'PASSWORD'" : readPassword(namespace, holder);
       const store = secretExists
         ? shell`patch secret ${name} -p ${`{"data":{"${key}":"`}$(printf %s "$P" | base64 | tr -d '\\n')'"}}'`
@@ -42,7 +38,7 @@ export const ON_SECRETS = {
       return say`put it back with: ${command(`P=${value} &&`, inNamespace(namespace, store).text)}`;
     },
   ),
-  hashPassword: look((namespace: string, { name, key }: SecretKey) =>
+  hashPassword: look((namespace: string, { name, key }: SecretPlace) =>
     inNamespace(
       namespace,
       shell`get secret ${name} -o jsonpath=${`{.data.${key.replaceAll(".", "\\.")}}`} | base64 -d | sha256sum`,

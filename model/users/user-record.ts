@@ -48,7 +48,6 @@ const CHANGE = v.strictObject({
   /** when the newest pod that existed at the time of the change was created */
   after: TIME,
 });
-export type RunTimeChange = Readonly<Read<typeof CHANGE>>;
 
 export const USER_ENTRY = v.strictObject({
   declared: v.pipe(DECLARATION, v.readonly()),

@@ -3,6 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { Server } from "node:https";
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
+import type { PemPair } from "../../certs/authority.ts";
 import { admit } from "../admit.ts";
 import type { InjectConfig } from "../config.ts";
 import type { WebhookMetrics } from "../metrics.ts";
@@ -15,16 +16,9 @@ import { gather, type Readers, type ReviewFacts } from "./gather.ts";
 /** The paths that the MutatingWebhookConfiguration names. The review itself says what is asked, so one function answers all. */
 const ROUTES = ["/mutate/pods", "/mutate/workloads", "/mutate/services", "/mutate/scale"] as const;
 
-export interface CertificatePair {
-  /** PEM, the server's certificate first */
-  readonly cert: string;
-  /** PEM */
-  readonly key: string;
-}
-
 export interface WebhookOptions extends Readers, DefenceOptions {
   /** returns the certificate and key to use at startup; reloadCertificates() replaces them */
-  readonly tls: () => CertificatePair;
+  readonly tls: () => PemPair;
   readonly config: InjectConfig;
   readonly metrics: WebhookMetrics;
   /** for tests; default Math.random */
@@ -39,7 +33,7 @@ export interface Webhook {
    * Replaces the certificate and key for new connections. Open connections are not affected. Throws, and keeps the old
    * pair, if the new certificate and key do not match.
    */
-  readonly reloadCertificates: (pair: CertificatePair) => void;
+  readonly reloadCertificates: (pair: PemPair) => void;
   /**
    * Makes every answer close its connection, so that the API server connects to another replica. Waits until no
    * caller has connected for `quietMs`, at most 5 × `quietMs`, and then ends the idle connections. Call app.close()
@@ -161,7 +155,7 @@ function prepareDrain(app: FastifyInstance<Server>): Webhook["drain"] {
  * Throws if certificate and key do not match. Node itself accepts an empty pair without an error, and then fails every
  * handshake.
  */
-function secureOptions({ cert, key }: CertificatePair, clientCa: ClientCa | undefined): object {
+function secureOptions({ cert, key }: PemPair, clientCa: ClientCa | undefined): object {
   if (!new X509Certificate(cert).checkPrivateKey(createPrivateKey(key)))
     throw new Error("the certificate and the key do not belong together");
   if (clientCa === undefined) return { cert, key, minVersion: "TLSv1.2" };

@@ -6,6 +6,7 @@ import {
   ANY_OTHER_DEPLOYMENT,
   REPLICA_ROWS,
   REPLICAS_AS_WRITTEN,
+  type ReplicaChoice,
   type ReplicaFacts,
   type ReplicaRow,
   STRATEGY_ROWS,
@@ -14,20 +15,15 @@ import {
 } from "./roll-out-table.ts";
 import { requestedReplicas, type WorkloadChange } from "./transition.ts";
 
-export interface RollOutPlan {
+export interface RollOutPlan extends ReplicaChoice {
   /** the rows that apply */
   readonly rows: { readonly replicas: ReplicaRow; readonly strategy: StrategyRow };
-  /** the value of `spec.replicas` */
-  readonly replicas: number;
-  /** the pods that the workload is meant to have after the roll-out */
-  readonly target: number;
   /** the scaling that the handlers do after the roll-out */
   readonly growth: Growth | undefined;
   /** the new value of `spec.strategy`, or of a StatefulSet's `spec.updateStrategy`; undefined: it stays */
   readonly strategy: JsonObject | undefined;
   /** says which fields the webhook overrides, and why */
   readonly corrections: readonly string[];
-  readonly warnings: readonly string[];
   readonly errors: readonly string[];
 }
 

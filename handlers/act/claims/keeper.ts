@@ -1,14 +1,13 @@
 /** Runs the rounds of one pool: reads its claims and pods, and carries out the allocation. */
 
-import type { Kube } from "../../../kube/client.ts";
 import { isConflict, isNotFound } from "../../../kube/error.ts";
 import { requestEviction } from "../../../kube/eviction.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Pod } from "../../../kube/types.ts";
-import type { GroupId, MasterRecord, PoolFact } from "../../../model/facts.ts";
+import type { MasterRecord, PoolFact } from "../../../model/facts.ts";
 import { ANNOTATION, POOL, SCALE_ROLE } from "../../../model/names.ts";
-import { REASON, type Reason } from "../../../model/reasons.ts";
+import { REASON } from "../../../model/reasons.ts";
 import { messageOf } from "../../../model/text/error.ts";
 import { short } from "../../../model/text/short.ts";
 import { ZONE_WAIT_MS } from "../../../model/timing.ts";
@@ -22,16 +21,13 @@ import { readPool, readVolumes } from "../../observe/lookups/pool.ts";
 import { claimFact } from "../../observe/watch/claims.ts";
 import { allows, tolerates } from "../../observe/watch/scheduling.ts";
 import { writeRecord } from "./claims.ts";
-import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, workloadOf } from "./siblings.ts";
+import { claimSettingsOf, createSibling, ERROR_LENGTH, enlargeSiblings, type SiblingContext, workloadOf } from "./siblings.ts";
 
-export interface KeeperOptions {
-  readonly kube: Kube;
-  readonly group: GroupId;
+export interface KeeperOptions extends SiblingContext {
   readonly original: string;
   readonly leading: () => boolean;
   readonly master: () => MasterRecord | undefined;
   readonly nodes: () => Nodes | undefined;
-  readonly say: (reason: Reason, message: string) => void;
 }
 
 /** again: something was changed. waiting: for what no watch shows. failed: more rounds would not help soon */

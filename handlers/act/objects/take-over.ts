@@ -4,11 +4,11 @@ import { isConflict, isDenied, isNotFound } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { readPart } from "../../../kube/read-part.ts";
 import type { Service } from "../../../kube/types.ts";
-import type { GroupId, PodFact } from "../../../model/facts.ts";
+import type { GroupId } from "../../../model/facts.ts";
 import { ANNOTATION, LABEL, MARK } from "../../../model/names.ts";
 import { originalOf } from "../../decide/objects/service-marks.ts";
 import { askSlices } from "../../observe/services/endpoints-view.ts";
-import { awaitsConsent, lacksConsent, objection } from "../../observe/services/master-service.ts";
+import { type Asked, awaitsConsent, lacksConsent, objection } from "../../observe/services/master-service.ts";
 import { isOwn, ownerOf } from "../../observe/services/service-fact.ts";
 
 /**
@@ -32,12 +32,8 @@ export async function relabel(kube: Kube, group: GroupId, name: string): Promise
   }
 }
 
-export interface TakeOverRequest {
+export interface TakeOverRequest extends Pick<Asked, "byAnnotation" | "pods" | "selectsGroup"> {
   readonly name: string;
-  /** whether the pod annotation `master-service` names this Service */
-  readonly byAnnotation: boolean;
-  readonly pods: readonly PodFact[];
-  readonly selectsGroup: (selector: Readonly<Record<string, string>>) => boolean;
   /** the group's master Service until now; its master record is copied */
   readonly former: Service | undefined;
   /** true: `former` stays the master Service, and this one only follows it */

@@ -12,19 +12,19 @@ import {
   type X509Certificate,
   X509CertificateGenerator,
 } from "@peculiar/x509";
-import type { CertificatePair } from "../../../webhook/http/server.ts";
+import type { PemPair } from "../../../certs/authority.ts";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
 const newKeys = () => webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
 
 export interface Authority {
   readonly ca: string;
-  readonly issue: (commonName?: string) => Promise<CertificatePair>;
+  readonly issue: (commonName?: string) => Promise<PemPair>;
   readonly intermediate: () => Promise<Authority>;
 }
 
 /** Writes the certificate and its key to `folder`, with the file names of a mounted TLS Secret. */
-export function writePair(folder: string, { cert, key }: CertificatePair): void {
+export function writePair(folder: string, { cert, key }: PemPair): void {
   writeFileSync(join(folder, "tls.crt"), cert);
   writeFileSync(join(folder, "tls.key"), key);
 }
@@ -49,7 +49,7 @@ export async function createAuthority(parent?: { name: string; key: webcrypto.Cr
   };
 }
 
-async function issue(ca: X509Certificate, signingKey: webcrypto.CryptoKey, commonName: string): Promise<CertificatePair> {
+async function issue(ca: X509Certificate, signingKey: webcrypto.CryptoKey, commonName: string): Promise<PemPair> {
   const keys = await newKeys();
   const leaf = await X509CertificateGenerator.create({
     subject: `CN=${commonName}`,

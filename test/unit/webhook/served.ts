@@ -1,8 +1,9 @@
 /** Starts the real webhook server with TLS on localhost. Tests can read its metrics and log lines. */
 import { pino } from "pino";
 import { Registry } from "prom-client";
+import type { PemPair } from "../../../certs/authority.ts";
 import { injectConfig } from "../../../webhook/config.ts";
-import { type CertificatePair, createWebhook, type Webhook, type WebhookOptions } from "../../../webhook/http/server.ts";
+import { createWebhook, type Webhook, type WebhookOptions } from "../../../webhook/http/server.ts";
 import type { JsonObject } from "../../../webhook/json.ts";
 import { registerWebhookMetrics } from "../../../webhook/metrics.ts";
 import { type Authority, createAuthority } from "./certificate.ts";
@@ -13,7 +14,7 @@ export interface Served {
   readonly webhook: Webhook;
   readonly authority: Authority;
   /** the server's initial certificate, with the common name "first" */
-  readonly pair: CertificatePair;
+  readonly pair: PemPair;
   /** a client that trusts the certificate */
   readonly client: Client;
   readonly lines: readonly JsonObject[];
@@ -24,9 +25,9 @@ export interface Served {
   close(): Promise<void>;
 }
 
-let made: Promise<{ authority: Authority; pair: CertificatePair }> | undefined;
+let made: Promise<{ authority: Authority; pair: PemPair }> | undefined;
 
-async function certificates(): Promise<{ authority: Authority; pair: CertificatePair }> {
+async function certificates(): Promise<{ authority: Authority; pair: PemPair }> {
   const authority = await createAuthority();
   return { authority, pair: await authority.issue("first") };
 }
