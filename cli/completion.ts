@@ -3,7 +3,7 @@
  * cluster. If SHELL is `kubectl`, the output is the program `kubectl_complete-redis_ha`, which kubectl runs from PATH.
  */
 import { Argument, Command } from "commander";
-import { EXIT, runCommand } from "./exit.ts";
+import { runCommand } from "./exit.ts";
 import { print } from "./terminal.ts";
 
 export const SHELLS = ["bash", "zsh", "fish", "kubectl"] as const;
@@ -16,10 +16,7 @@ export function completionCommand(): Command {
   return new Command("completion")
     .addArgument(new Argument("<shell>").choices([...SHELLS]))
     .action((shell: Shell, _flags: object, command: Command) =>
-      runCommand(async () => {
-        print(completionScript(shell, command.parent ?? command));
-        return EXIT.ok;
-      }),
+      runCommand(async () => print(completionScript(shell, command.parent ?? command))),
     );
 }
 

@@ -24,8 +24,11 @@ export class Problem extends Error {
   }
 }
 
+/** The exit code of a command. None stands for EXIT.ok. */
+export type Ending = Promise<number | undefined> | Promise<void>;
+
 /** Runs a command. Any error becomes a message on standard error and an exit code. */
-export async function runCommand(work: () => Promise<number | undefined>): Promise<void> {
+export async function runCommand(work: () => Ending): Promise<void> {
   try {
     process.exitCode = (await work()) ?? EXIT.ok;
   } catch (error) {

@@ -7,7 +7,7 @@ import { connectKube, type Kube } from "../kube/client.ts";
 import { impersonating } from "../kube/impersonation.ts";
 import { SYSTEM_NAMESPACE } from "../model/names.ts";
 import { shell } from "../model/text/shell.ts";
-import { Problem } from "./exit.ts";
+import { type Ending, EXIT, Problem, runCommand } from "./exit.ts";
 import { findCluster } from "./find-cluster.ts";
 import { allNamespacesOption, clusterOptions, namespaceOption } from "./global-flags.ts";
 import { harmless, harmlessValue } from "./terminal.ts";
@@ -133,3 +133,7 @@ export async function onCluster<T>(flags: TargetFlags, work: (target: Target) =>
     target.kube.close();
   }
 }
+
+/** Runs a command that needs the cluster from its start. */
+export const runOnCluster = (flags: TargetFlags, work: (target: Target) => Ending): Promise<void> =>
+  runCommand(() => onCluster(flags, async (target) => (await work(target)) ?? EXIT.ok));

@@ -6,13 +6,13 @@ import type { Service } from "../../kube/types.ts";
 import { MARK } from "../../model/names.ts";
 import { shownWord } from "../../model/status/shown-word.ts";
 import { mergeTimelines, type Timeline, unpackTimelines } from "../../model/status/timeline.ts";
-import { Problem, runCommand } from "../exit.ts";
+import { Problem } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { askHandlers } from "../handlers.ts";
 import { masterServiceOf } from "../status/from-kubernetes.ts";
 import { groupObjects } from "../status/objects.ts";
 import { stepLines } from "../status/render.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { type Colors, colorsFor, harmlessValue, milliseconds, print, progress, table } from "../terminal.ts";
 import { heldMs } from "./cost.ts";
 import { type Change, changes } from "./history.ts";
@@ -26,7 +26,7 @@ export function historyCommand(): Command {
   return withTarget(new Command("history").argument("<group>", GROUP_FORMS))
     .option("--steps", "also show the steps of each change, with their times")
     .option("--json", "print JSON")
-    .action((group: string, flags: Flags) => runCommand(() => onCluster(flags, (target) => history(target, group, flags))));
+    .action((group: string, flags: Flags) => runOnCluster(flags, (target) => history(target, group, flags)));
 }
 
 async function history(target: Target, text: string, flags: Flags): Promise<undefined> {

@@ -7,9 +7,9 @@ import { Command } from "commander";
 import { REQUEST } from "../../model/names.ts";
 import { endFollowing } from "../archive/end-following.ts";
 import { type AskingFlags, agreed, printResult, say } from "../archive/output.ts";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { EXIT, Problem } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { askStatus, follow, requireWorkable } from "./follow.ts";
@@ -28,10 +28,8 @@ export function promoteCommand(): Command {
     .option("--timeout <seconds>", "how long to wait", wholeNumber, 60)
     .option("--json", "print the result as JSON")
     .action((group: string, pod: string | undefined, flags: Flags) =>
-      runCommand(() =>
-        onCluster(flags, (target) =>
-          pod === undefined ? endFollowing(target, group, flags) : promote(target, group, pod, flags),
-        ),
+      runOnCluster(flags, (target) =>
+        pod === undefined ? endFollowing(target, group, flags) : promote(target, group, pod, flags),
       ),
     );
 }

@@ -3,11 +3,11 @@
 import { Command } from "commander";
 import { REQUEST } from "../../model/names.ts";
 import { type AskingFlags, agreed, printResult, say } from "../archive/output.ts";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { EXIT, Problem } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
 import { stepLines } from "../status/render.ts";
 import { askOrReadStored } from "../status/stored.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { costLines, heldMs } from "./cost.ts";
@@ -26,7 +26,7 @@ export function switchoverCommand(): Command {
     .option("--dry-run", "only show the plan")
     .option("--timeout <seconds>", "how long to wait", wholeNumber, 60)
     .option("--json", "print the result as JSON")
-    .action((group: string, flags: Flags) => runCommand(() => onCluster(flags, (target) => switchover(target, group, flags))));
+    .action((group: string, flags: Flags) => runOnCluster(flags, (target) => switchover(target, group, flags)));
 }
 
 async function switchover(target: Target, text: string, flags: Flags): Promise<number | undefined> {

@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { messageOf } from "../../model/text/error.ts";
-import { Problem, runCommand } from "../exit.ts";
-import { onCluster, type TargetFlags, withCluster } from "../target.ts";
+import { Problem } from "../exit.ts";
+import { runOnCluster, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { print, progress } from "../terminal.ts";
 import { createPodProxy } from "./dashboard-proxy.ts";
 import { startDashboard } from "./dashboard-server.ts";
@@ -21,31 +21,28 @@ export function dashboardCommand(): Command {
     )
     .addOption(new Option("--port <port>", "local port").default(0, "any free port").argParser(portNumber))
     .option("--no-open", "only print the address")
-    .action((flags: Flags) =>
-      runCommand(async () => {
-        await onCluster(flags, async (target) => {
-          const proxy = createPodProxy(target);
-          // Try the page before the browser opens: an error message is more useful than an empty page.
-          const opening = proxy.open("/", AbortSignal.timeout(15_000)).catch((error: unknown) => {
-            throw new Problem(`the page cannot be reached: ${messageOf(error)}`);
-          });
-          const first = await progress("looking for the page", opening);
-          first.destroy();
-          const dashboard = await startDashboard(proxy, flags.port).catch((error: NodeJS.ErrnoException) => {
-            throw new Problem(`port ${flags.port} cannot be used (${error.code ?? error.message}); choose another with --port`);
-          });
-          const address = `http://127.0.0.1:${dashboard.port}/`;
-          print(`${address}  (^C ends it)`);
-          if (flags.open) openBrowser(address);
-          await new Promise<void>((resolve) => {
-            process.once("SIGINT", resolve);
-            process.once("SIGTERM", resolve);
-          });
-          await dashboard.close();
-        });
-        return undefined;
-      }),
-    );
+    .action((flags: Flags) => runOnCluster(flags, (target) => serve(target, flags)));
+}
+
+async function serve(target: Target, flags: Flags): Promise<void> {
+  const proxy = createPodProxy(target);
+  // Try the page before the browser opens: an error message is more useful than an empty page.
+  const opening = proxy.open("/", AbortSignal.timeout(15_000)).catch((error: unknown) => {
+    throw new Problem(`the page cannot be reached: ${messageOf(error)}`);
+  });
+  const first = await progress("looking for the page", opening);
+  first.destroy();
+  const dashboard = await startDashboard(proxy, flags.port).catch((error: NodeJS.ErrnoException) => {
+    throw new Problem(`port ${flags.port} cannot be used (${error.code ?? error.message}); choose another with --port`);
+  });
+  const address = `http://127.0.0.1:${dashboard.port}/`;
+  print(`${address}  (^C ends it)`);
+  if (flags.open) openBrowser(address);
+  await new Promise<void>((resolve) => {
+    process.once("SIGINT", resolve);
+    process.once("SIGTERM", resolve);
+  });
+  await dashboard.close();
 }
 
 function portNumber(text: string): number {

@@ -2,6 +2,7 @@
  * Serves the status page on the loopback address. The page's files come from this program. Only the event stream comes
  * from a pod of the handlers. So a compromised pod cannot run scripts in the user's browser.
  */
+import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import type { Asset } from "../../handlers/page/build.ts";
@@ -27,18 +28,14 @@ export async function startDashboard(proxy: PodProxy, port: number): Promise<Das
       else refuse(response, 502, `redis-ha cannot be reached: ${messageOf(error)}`);
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(port, "127.0.0.1", resolve);
-  });
+  await once(server.listen(port, "127.0.0.1"), "listening");
   return {
     server,
     port: portOf(server.address()),
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
+    close: async () => {
+      server.close().closeAllConnections();
+      await once(server, "close");
+    },
   };
 }
 

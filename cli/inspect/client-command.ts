@@ -6,9 +6,9 @@ import { REQUIRE_CLIENT, withBootScripts } from "../archive/boot-scripts.ts";
 import { findGroup, type Group, type Member } from "../archive/group.ts";
 import { needs, placeOf } from "../archive/in-pod.ts";
 import { withShell } from "../archive/pod-shell.ts";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { EXIT, Problem } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { visibleLine } from "../terminal.ts";
 
 interface Flags extends TargetFlags {
@@ -23,12 +23,7 @@ export function clientCommand(): Command {
   )
     .option("--pod <pod>", "use this pod of the group instead of the master")
     .action((group: string, args: string[], flags: Flags) =>
-      runCommand(() =>
-        onCluster(
-          flags,
-          async (target) => await runClient(target, chooseMember(await findGroup(target, group), flags.pod), args),
-        ),
-      ),
+      runOnCluster(flags, async (target) => runClient(target, chooseMember(await findGroup(target, group), flags.pod), args)),
     );
 }
 

@@ -3,9 +3,9 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import parseDuration from "parse-duration";
 import { findGroup } from "../archive/group.ts";
 import { warn } from "../archive/output.ts";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { EXIT, Problem } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
 import { wholeNumber } from "../whole-number.ts";
 import { type FoldedLine, foldRepeats, repeatsText } from "./log-folding.ts";
@@ -33,7 +33,7 @@ export function logsCommand(): Command {
       (name: string, earlier: string[] = []) => [...earlier, name],
     )
     .option("--json", "print one JSON object for each line")
-    .action((group: string, flags: Flags) => runCommand(() => onCluster(flags, (target) => showLogs(target, group, flags))));
+    .action((group: string, flags: Flags) => runOnCluster(flags, (target) => showLogs(target, group, flags)));
 }
 
 /** The flag's value becomes the time of the oldest wanted line. */

@@ -4,9 +4,9 @@ import { Command } from "commander";
 import { findGroup, idOf } from "../archive/group.ts";
 import { agreeToOverwrite, printResult, warn } from "../archive/output.ts";
 import { cannot, STANDARD } from "../archive/rdb-file.ts";
-import { EXIT, runCommand } from "../exit.ts";
+import { EXIT } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { bytes, colorsFor, harmless, print, progress } from "../terminal.ts";
 import { sinceOption } from "./logs-command.ts";
 import { collectReport, reportText } from "./report.ts";
@@ -27,7 +27,7 @@ export function reportCommand(): Command {
     .option("-y, --yes", "overwrite the file without asking")
     .option("--json", "print the result as JSON")
     .action((group: string, file: string | undefined, flags: Flags) =>
-      runCommand(() => onCluster(flags, (target) => writeReport(target, group, file, flags))),
+      runOnCluster(flags, (target) => writeReport(target, group, file, flags)),
     );
 }
 

@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { arch } from "node:process";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { Problem, runCommand } from "../exit.ts";
 import { allNamespacesOption, namespaceOption } from "../global-flags.ts";
 import { type TargetFlags, withCluster } from "../target.ts";
 import { print } from "../terminal.ts";
@@ -31,13 +31,9 @@ export function imagesCommand(): Command {
     .option("--json", "print JSON")
     .action((flags: Flags) =>
       runCommand(async () => {
-        if (flags.run === true) {
-          await buildAndInstall(findContext(), flags);
-          return EXIT.ok;
-        }
+        if (flags.run === true) return await buildAndInstall(findContext(), flags);
         const plan = planImages(findContext(), flags, arch);
         print(flags.json === true ? JSON.stringify(plan, null, 2) : imageScript(plan));
-        return EXIT.ok;
       }),
     );
 }

@@ -8,7 +8,7 @@ import type { DaemonSet, Deployment, KubeObject, MutatingWebhookConfiguration } 
 import { SYSTEM_NAMESPACE, WEBHOOK_CONFIGURATION } from "../../model/names.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
 import { variablesOf } from "../archive/group.ts";
-import { EXIT, Problem, runCommand } from "../exit.ts";
+import { Problem, runCommand } from "../exit.ts";
 import { askVersion } from "../handlers.ts";
 import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, withCluster } from "../target.ts";
 import { colorsFor, print, progress } from "../terminal.ts";
@@ -85,7 +85,6 @@ export function installCommand(): Command {
         requireDefaultNamespace(flags);
         if (flags.dryRun === true) printManifests(flags);
         else await onCluster(flags, async (target) => await install(target, flags));
-        return EXIT.ok;
       }),
     );
 }

@@ -40,7 +40,6 @@ export function uninstallCommand(): Command {
           await remove(target);
           await untilNotTerminating(target.kube, GONE_MS);
           print(`${colorsFor().green("removed")}; redis-ha install brings it back, and it finds the groups again`);
-          return EXIT.ok;
         });
       }),
     );

@@ -3,9 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { messageOf } from "../../model/text/error.ts";
-import { runCommand } from "../exit.ts";
 import { GROUP_FORMS, resolveGroup } from "../group-argument.ts";
-import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
+import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, PLAIN, print, progress, visibleLine } from "../terminal.ts";
 import type { PrintedGroup } from "./printed.ts";
 import { readGroup, readStatus } from "./read.ts";
@@ -26,12 +25,7 @@ export function statusCommand(): Command {
     .option("--verbose", "also the version, sentinels, guards and last change of master of each group")
     .option("--json", "print JSON")
     .action((group: string | undefined, flags: Flags) =>
-      runCommand(async () => {
-        await onCluster(flags, async (target) =>
-          flags.watch === true ? await watch(target, group, flags) : await once(target, group, flags),
-        );
-        return undefined;
-      }),
+      runOnCluster(flags, (target) => (flags.watch === true ? watch(target, group, flags) : once(target, group, flags))),
     );
 }
 
