@@ -7,7 +7,7 @@ import { selects, withLabels } from "../kube/selector.ts";
 import type { Pod } from "../kube/types.ts";
 import { HANDLERS_LABELS, NODE_AGENT, OWN_LABELS } from "../model/names.ts";
 import { messageOf } from "../model/text/error.ts";
-import { EXIT, runCommand } from "./exit.ts";
+import { runCommand } from "./exit.ts";
 import { allNamespacesOption, namespaceOption } from "./global-flags.ts";
 import { onCluster, type Target, type TargetFlags, withCluster } from "./target.ts";
 import { print, progress, table, visibleLine } from "./terminal.ts";
@@ -45,7 +45,7 @@ export function versionCommand(): Command {
     .action((flags: Flags) => runCommand(() => showVersions(flags)));
 }
 
-async function showVersions(flags: Flags): Promise<number> {
+async function showVersions(flags: Flags): Promise<void> {
   // Standard output has only the program's version, because scripts use $(redis-ha version).
   if (flags.json !== true) print(VERSION);
   let cluster: ClusterVersions | undefined;
@@ -61,7 +61,6 @@ async function showVersions(flags: Flags): Promise<number> {
     for (const line of cluster === undefined ? failure : versionLines(cluster, flags.systemNamespace))
       process.stderr.write(`${visibleLine(line)}\n`);
   }
-  return EXIT.ok;
 }
 
 export async function readVersions({ kube, system }: Target): Promise<ClusterVersions> {

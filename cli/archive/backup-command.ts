@@ -52,11 +52,11 @@ export function backupCommand(): Command {
     .action((group: string, file: string, flags: Flags) => runCommand(() => backup(group, file, flags)));
 }
 
-async function backup(text: string, file: string, flags: Flags): Promise<number> {
+async function backup(text: string, file: string, flags: Flags): Promise<void> {
   const moment = flags.to === undefined ? undefined : readMoment(flags.to, Date.now());
   const location = storeNamed(text);
   checkFlags(flags, location);
-  const save = async (name: string, id: object, work: (signal: AbortSignal) => Promise<Saved>): Promise<number> => {
+  const save = async (name: string, id: object, work: (signal: AbortSignal) => Promise<Saved>): Promise<void> => {
     await agreeToOverwrite(file, flags);
     const saved = await interruptible(flags.timeout, `${file} was not written`, work);
     const result = { ...id, file, ...saved };
@@ -65,7 +65,6 @@ async function backup(text: string, file: string, flags: Flags): Promise<number>
     // Standard output then has only the file.
     if (file === STANDARD) say({ json: true }, [flags.json ? JSON.stringify(result) : `done: standard output ${what}`]);
     else printResult(flags, result, [`${colorsFor().green("done")}: ${file} ${what}`]);
-    return EXIT.ok;
   };
   if (location !== undefined) {
     const name = shortLocation(location);

@@ -18,7 +18,7 @@ export async function endFollowing(
   target: Target,
   text: string,
   flags: AskingFlags & { readonly timeout: number },
-): Promise<number> {
+): Promise<void> {
   const group = await findGroup(target, text);
   const record = restorationOf(group.service);
   if (record?.step !== "following")
@@ -39,10 +39,9 @@ export async function endFollowing(
     ...(error === undefined ? [] : [`  warning: newer writes may be missing: ${error}`]),
   ];
   const plan = { ...idOf(group), source };
-  if (!(await agreed(flags, plan, lines, "Stop following?"))) return EXIT.ok;
+  if (!(await agreed(flags, plan, lines, "Stop following?"))) return;
   const request = { key: REQUEST.promote, value: RESTORE_WORD.anyPod, ends: record.id };
   const { step, pod, message } = await requestAndFollow(target, group, request, flags);
   if (step !== "done") throw new Problem(`${group.name} was not promoted: ${message}`, EXIT.refused);
   printResult(flags, { ...plan, outcome: "done", master: pod, message }, [`${colorsFor().green("done")}: ${message}`]);
-  return EXIT.ok;
 }

@@ -55,7 +55,7 @@ export function restoreCommand(): Command {
     .action((group: string, file: string | undefined, flags: Flags) => runCommand(() => restore(group, file, flags)));
 }
 
-function restore(text: string, fileArgument: string | undefined, flags: Flags): Promise<number> {
+function restore(text: string, fileArgument: string | undefined, flags: Flags): Promise<void> {
   const { to, file = fileArgument, cancel } = flags;
   const { keys, kept } = flags;
   if ([to, flags.file, fileArgument, cancel, kept].filter((flag) => flag !== undefined).length !== 1)
@@ -71,7 +71,7 @@ function restore(text: string, fileArgument: string | undefined, flags: Flags): 
   return file === undefined ? onCluster(flags, (target) => cancelRestore(target, text, flags)) : fromFile(text, file, flags);
 }
 
-async function onlyKeys(text: string, path: string | undefined, flags: Flags & KeyFlags): Promise<number> {
+async function onlyKeys(text: string, path: string | undefined, flags: Flags & KeyFlags): Promise<void> {
   const moment = flags.to === undefined ? undefined : readMoment(flags.to, Date.now());
   const opened = path === undefined ? undefined : await progress(`checking ${path}`, openRdb(path));
   return await onCluster(flags, async (target) => {
@@ -84,7 +84,7 @@ async function onlyKeys(text: string, path: string | undefined, flags: Flags & K
 
 const QUESTION = "Replace the data?";
 
-function toTime(text: string, to: string, flags: Flags): Promise<number> {
+function toTime(text: string, to: string, flags: Flags): Promise<void> {
   const moment = readMoment(to, Date.now());
   return onCluster(flags, async (target) => {
     const group = await idleGroup(target, text, flags);
@@ -92,12 +92,12 @@ function toTime(text: string, to: string, flags: Flags): Promise<number> {
     const value = typeof moment === "number" ? iso(moment) : moment;
     const plan = { ...idOf(group), to: value, lastWrite: iso(planned.last.at), bytes: planned.bytes, warning: planned.warning };
     if (!(await agreed(flags, plan, timePlan(group, moment, planned, Date.now(), await statusOf(target, group)), QUESTION)))
-      return EXIT.ok;
+      return;
     return await carryOut(target, group, value, plan, flags);
   });
 }
 
-async function fromFile(text: string, path: string, flags: Flags): Promise<number> {
+async function fromFile(text: string, path: string, flags: Flags): Promise<void> {
   const opened = await progress(`checking ${path}`, openRdb(path));
   const { file } = opened;
   return await onCluster(flags, async (target) => {
@@ -105,7 +105,7 @@ async function fromFile(text: string, path: string, flags: Flags): Promise<numbe
     const receiver = receiverOf(group);
     const plan = { ...idOf(group), file: path, ...file };
     if (!(await agreed(flags, plan, filePlan(group, receiver, opened.name, file, await statusOf(target, group)), QUESTION)))
-      return EXIT.ok;
+      return;
     await sendFile(target, receiver, opened, flags.image);
     return await carryOut(target, group, `${RESTORE_WORD.file}${receiver.name}`, plan, flags);
   }).finally(opened.close);
@@ -122,7 +122,7 @@ async function idleGroup(target: Target, text: string, { dryRun }: Flags): Promi
   return group;
 }
 
-async function carryOut(target: Target, group: Group, value: string, plan: object, flags: Flags): Promise<number> {
+async function carryOut(target: Target, group: Group, value: string, plan: object, flags: Flags): Promise<void> {
   const { step, pod, message, before } = await requestAndFollow(target, group, { key: REQUEST.restore, value }, flags);
   if (step !== "done") {
     printResult(flags, { ...plan, outcome: "failed", message }, []);
@@ -134,16 +134,14 @@ async function carryOut(target: Target, group: Group, value: string, plan: objec
     `${colorsFor().green("done")}: ${message}`,
     ...(undo === undefined ? [] : [`  To return to the state before: ${undo}`]),
   ]);
-  return EXIT.ok;
 }
 
-async function cancelRestore(target: Target, text: string, flags: Flags): Promise<number> {
+async function cancelRestore(target: Target, text: string, flags: Flags): Promise<void> {
   const group = await findGroup(target, text);
   const { name, service } = group;
   const record = restorationOf(service);
-  const end = (outcome: string, message = ""): number => {
+  const end = (outcome: string, message = ""): void => {
     printResult(flags, { ...idOf(group), outcome, message }, [`${outcome}: ${message}`]);
-    return EXIT.ok;
   };
   if (record === undefined || !isRunning(record)) {
     if (service?.metadata?.annotations?.[REQUEST.restore] === undefined)

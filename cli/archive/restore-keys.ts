@@ -27,11 +27,11 @@ export interface KeyFlags extends AskingFlags {
 
 const AGAIN = "the same command brings back the keys that are still missing";
 
-export function restoreKeys(target: Target, group: Group, source: Moment | DataFiles, flags: KeyFlags): Promise<number> {
+export function restoreKeys(target: Target, group: Group, source: Moment | DataFiles, flags: KeyFlags): Promise<void> {
   const master = chooseMember(group, undefined);
   const seconds = flags.timeout;
   return interruptible(seconds, AGAIN, async (signal) => {
-    const copyFrom = async (place: Place, name: string, load?: () => Promise<unknown>): Promise<number> => {
+    const copyFrom = async (place: Place, name: string, load?: () => Promise<unknown>): Promise<void> => {
       const keySource = await progress(`loading ${name}`, KeySource.open(target, place, flags.keys, signal));
       try {
         await load?.();
@@ -70,7 +70,7 @@ interface Destination {
 
 const SIZES = `EVAL "local r = {} for i, k in ipairs(KEYS) do r[i] = redis.call('MEMORY', 'USAGE', k) or 0 end return r"`;
 
-async function copyKeys(to: Destination, source: KeySource, name: string, flags: KeyFlags): Promise<number> {
+async function copyKeys(to: Destination, source: KeySource, name: string, flags: KeyFlags): Promise<void> {
   const { group, master } = to;
   const replaces = flags.replace === true;
   const found = await progress("looking for the keys", source.find(flags.keys));
@@ -91,8 +91,7 @@ async function copyKeys(to: Destination, source: KeySource, name: string, flags:
   if (noRoom !== undefined) throw new Problem(noRoom, EXIT.refused);
   const planned = { ...idOf(group), source: name, ...plan };
   const lines = planLines(group.name, name, plan, replaces);
-  if (!(await agreed({ ...flags, ...(chosen.length === 0 && { yes: true }) }, planned, lines, "Bring them back?")))
-    return EXIT.ok;
+  if (!(await agreed({ ...flags, ...(chosen.length === 0 && { yes: true }) }, planned, lines, "Bring them back?"))) return;
 
   let restored = 0;
   async function* commands(): AsyncGenerator<string> {
@@ -119,7 +118,6 @@ async function copyKeys(to: Destination, source: KeySource, name: string, flags:
   printResult(flags, { ...planned, outcome: "done", restored }, [
     `${colorsFor().green("done")}: ${plural(restored, "key")} restored`,
   ]);
-  return EXIT.ok;
 }
 
 const BATCH = { keys: 500, bytes: 1024 * 1024 } as const;

@@ -29,7 +29,7 @@ export function historyCommand(): Command {
     .action((group: string, flags: Flags) => runOnCluster(flags, (target) => history(target, group, flags)));
 }
 
-async function history(target: Target, text: string, flags: Flags): Promise<undefined> {
+async function history(target: Target, text: string, flags: Flags): Promise<void> {
   const { found, problem } = await progress("asking the handlers", read(target, text));
   if (flags.json === true) {
     print(JSON.stringify(found, null, 2));

@@ -34,14 +34,14 @@ export function promoteCommand(): Command {
     );
 }
 
-async function promote(target: Target, text: string, pod: string, flags: Flags): Promise<number | undefined> {
+async function promote(target: Target, text: string, pod: string, flags: Flags): Promise<void> {
   const group = await resolveGroup(text, target);
   const before = await progress("asking the handlers", askStatus(target, group));
   requireWorkable(before);
   const plan = planPromote(before, pod);
   if (typeof plan === "string") throw new Problem(plan, EXIT.refused);
   const result = { ...group, master: pod };
-  if (!(await agreed(flags, result, plan.lines, `Make ${pod} the master and accept the loss shown above?`))) return EXIT.ok;
+  if (!(await agreed(flags, result, plan.lines, `Make ${pod} the master and accept the loss shown above?`))) return;
   const following = follow({
     target,
     group,
@@ -58,5 +58,4 @@ async function promote(target: Target, text: string, pod: string, flags: Flags):
   printResult(flags, { ...result, outcome: "done" }, [
     `${colorsFor().green("done")}: ${pod} is master${timeline === undefined ? "" : ` (${timeline.cause})`}`,
   ]);
-  return EXIT.ok;
 }

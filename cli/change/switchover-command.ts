@@ -29,7 +29,7 @@ export function switchoverCommand(): Command {
     .action((group: string, flags: Flags) => runOnCluster(flags, (target) => switchover(target, group, flags)));
 }
 
-async function switchover(target: Target, text: string, flags: Flags): Promise<number | undefined> {
+async function switchover(target: Target, text: string, flags: Flags): Promise<void> {
   const group = await resolveGroup(text, target);
   const before = await progress("asking the handlers", askStatus(target, group, askOrReadStored));
   requireWorkable(before);
@@ -37,7 +37,7 @@ async function switchover(target: Target, text: string, flags: Flags): Promise<n
   if (typeof plan === "string") throw new Problem(plan, EXIT.refused);
   const { from } = plan;
   const planned = { ...group, from, to: plan.to };
-  if (!(await agreed(flags, planned, plan.lines, "Move the master?"))) return EXIT.ok;
+  if (!(await agreed(flags, planned, plan.lines, "Move the master?"))) return;
 
   const following = follow({
     target,
@@ -56,7 +56,6 @@ async function switchover(target: Target, text: string, flags: Flags): Promise<n
   const { to, timeline } = followed;
   const done = { ...planned, to, outcome: "done", writePauseMs: timeline && heldMs(timeline), steps: timeline?.steps };
   printResult(flags, done, result(plan, followed));
-  return EXIT.ok;
 }
 
 function result({ from }: SwitchoverPlan, { to, timeline, events }: Followed): string[] {

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import parseDuration from "parse-duration";
 import { findGroup } from "../archive/group.ts";
 import { warn } from "../archive/output.ts";
-import { EXIT, Problem } from "../exit.ts";
+import { Problem } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
 import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
@@ -43,7 +43,7 @@ export const sinceOption = (): Option =>
     return logTime(Math.max(0, Date.now() - (parseDuration(text) ?? 0)));
   });
 
-async function showLogs(target: Target, text: string, flags: Flags): Promise<number> {
+async function showLogs(target: Target, text: string, flags: Flags): Promise<void> {
   const group = await findGroup(target, text);
   const { container: wanted, since, tail } = flags;
   const isWanted = ({ part, container }: LogSource): boolean =>
@@ -63,7 +63,7 @@ async function showLogs(target: Target, text: string, flags: Flags): Promise<num
   const asText = (line: FoldedLine): string => `${colors.dim(prefixOf(line))} ${harmless(plainText(line))}${repeatsText(line)}`;
   const show = (some: readonly LogLine[]): void => print(flags.json ? some.map(asJson) : foldRepeats(some).map(asText));
   show(lines.slice(Math.max(0, lines.length - (tail ?? lines.length))));
-  if (flags.follow !== true) return EXIT.ok;
+  if (flags.follow !== true) return;
 
   // With --tail 0, no line was read that could mark where the new ones begin.
   const start = tail === 0 ? logTime(Date.now()) : since;
@@ -71,7 +71,6 @@ async function showLogs(target: Target, text: string, flags: Flags): Promise<num
   if (tail !== 0) for (const { source, time } of lines) readUntil.set(source.id, time);
   const findWanted = async (): Promise<LogSource[]> => (await findSources(target, group)).sources.filter(isWanted);
   await followLogs({ target, group, findSources: findWanted, readUntil, show, signal: closedOutput.signal });
-  return EXIT.ok;
 }
 
 function requireKnownContainers(wanted: readonly string[], sources: readonly LogSource[], group: string): void {

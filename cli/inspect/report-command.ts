@@ -4,7 +4,6 @@ import { Command } from "commander";
 import { findGroup, idOf } from "../archive/group.ts";
 import { agreeToOverwrite, printResult, warn } from "../archive/output.ts";
 import { cannot, STANDARD } from "../archive/rdb-file.ts";
-import { EXIT } from "../exit.ts";
 import { GROUP_FORMS } from "../group-argument.ts";
 import { runOnCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { bytes, colorsFor, harmless, print, progress } from "../terminal.ts";
@@ -31,7 +30,7 @@ export function reportCommand(): Command {
     );
 }
 
-async function writeReport(target: Target, text: string, chosenFile: string | undefined, flags: Flags): Promise<number> {
+async function writeReport(target: Target, text: string, chosenFile: string | undefined, flags: Flags): Promise<void> {
   const group = await findGroup(target, text);
   const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
   const file = chosenFile ?? `redis-ha-report-${group.namespace}-${group.cluster}-${time}.json`;
@@ -42,7 +41,7 @@ async function writeReport(target: Target, text: string, chosenFile: string | un
   const content = reportText(report);
   if (file === STANDARD) {
     print(content);
-    return EXIT.ok;
+    return;
   }
   await writeFile(file, `${content}\n`, { mode: 0o600 }).catch(cannot("write", file));
   const size = Buffer.byteLength(content) + 1;
@@ -50,5 +49,4 @@ async function writeReport(target: Target, text: string, chosenFile: string | un
     `${colorsFor().green("done")}: wrote ${file} (${bytes(size)})`,
     "  Passwords, keys and values are left out. The file names your pods, nodes, images and addresses: read it before you share it.",
   ]);
-  return EXIT.ok;
 }
