@@ -48,6 +48,7 @@ function keyOfOwner({ metadata }: KubeObject): string | undefined {
 export class Loops {
   readonly budgets: NamespaceBudgets;
   readonly watches: Watches;
+  readonly schedule = new Schedule();
   readonly #watched: Watched;
   readonly #options: HandlersOptions;
   readonly #later: LaterParts;
@@ -62,7 +63,7 @@ export class Loops {
     this.#options = options;
     this.#later = later;
     this.#deleted = new DeletedGroups(kube);
-    const schedule = new Schedule();
+    const { schedule } = this;
     const budgets = new NamespaceBudgets({
       reporter,
       pods: () => this.#pods(),

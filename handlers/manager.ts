@@ -104,6 +104,7 @@ function competeForLease(options: HandlersOptions, loops: Loops): Leadership {
     ...LEADERSHIP,
     identity,
     ...(isEarlierProcess === undefined ? {} : { isEarlierProcess }),
+    onRenewal: (renewal) => loops.schedule.batches.yieldTo(renewal),
     onGained: () => {
       metrics.leaseHeld.set(1);
       log.info({ reason: REASON.LeaseTaken }, "this replica leads");

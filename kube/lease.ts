@@ -33,6 +33,8 @@ export interface LeaderOptions {
    * wait for the full `leaseMs`.
    */
   marginMs: number;
+  /** Called when the holder begins a renewal, so that other work can make way. */
+  onRenewal?: (renewal: Promise<unknown>) => void;
   onGained: () => void;
   /** Called when this process has lost the Lease. The callback must at once stop all work that needs the Lease. */
   onLost: () => void;
@@ -167,13 +169,24 @@ export function electLeader(options: LeaderOptions): Leadership {
       },
     };
     // stop() does not abort this request: it needs the resourceVersion from the answer to release the Lease.
-    const request = { timeoutMs: Math.min(renewMs, 1000) };
+    const request = { timeoutMs: leaseMs - marginMs - renewMs };
     const written =
       step === "create"
         ? await kube.create<Lease>(PATH.leases(options.namespace), body, request)
         : await kube.replace<Lease>(path, body, request);
     storeSeen(written);
     gain(sentAt);
+  }
+
+  /** A second request follows a slow one, whose connection may be dead. The first goes on: the API server may only be busy. */
+  async function renew(): Promise<void> {
+    const answered = new AbortController();
+    const first = write("renew").finally(() => answered.abort());
+    const signal = AbortSignal.any([answered.signal, stopping.signal]);
+    const second = sleep(renewMs, undefined, { signal }).then(() => write("renew"));
+    const renewal = Promise.any([first, second]).catch(() => first);
+    if (held) options.onRenewal?.(renewal);
+    await renewal;
   }
 
   /**
@@ -202,16 +215,17 @@ export function electLeader(options: LeaderOptions): Leadership {
         await pause(step.ms + Math.random() * 100);
         continue;
       }
+      // Pauses count from the request, so that a slow answer leaves the next renewal all of its time.
+      const sentAt = performance.now();
+      const pauseUntil = (ms: number): Promise<void> => pause(Math.max(0, sentAt + ms - performance.now()));
       try {
-        // Counted from the request, so that a slow answer leaves the next renewal all of its time.
-        const due = performance.now() + renewMs;
-        await write(step.kind);
+        await (step.kind === "renew" ? renew() : write(step.kind));
         refused = undefined;
-        await pause(Math.max(0, due - performance.now()));
+        await pauseUntil(renewMs);
       } catch (error) {
         noteFailure(error, step.kind);
         if (isConflict(error) || isNotFound(error)) await lookAgain();
-        await pause(renewMs / 4 + Math.random() * 100);
+        await pauseUntil(renewMs / 4 + Math.random() * 100);
       }
     }
   }

@@ -31,6 +31,7 @@ export class Batches {
   /** the namespace of each round in the present batch */
   #started: string[] = [];
   #startedAt = 0;
+  #isYielding = false;
 
   /**
    * Returns undefined if the round may start at once. Otherwise returns a promise that resolves when the round may
@@ -38,10 +39,18 @@ export class Batches {
    * @param isUrgent is called again for each batch, because a master can fail while the round waits
    */
   enter(namespace: string, isUrgent: () => boolean): Promise<void> | undefined {
-    const mustWait = this.#started.length === BATCH || (this.#waiting.size > 0 && !isUrgent());
+    const mustWait = this.#started.length === BATCH || (this.#waiting.size > 0 && (this.#isYielding || !isUrgent()));
     if (mustWait) return new Promise((start) => this.#waiting.add(namespace, { isUrgent, start }));
     this.#count(namespace);
     return undefined;
+  }
+
+  /** Starts no waiting round until `work` has ended. A process that keeps up has no such rounds, so it goes on as usual. */
+  async yieldTo(work: Promise<unknown>): Promise<void> {
+    this.#isYielding = true;
+    await Promise.allSettled([work]);
+    this.#isYielding = false;
+    if (this.#started.length === 0) this.#nextBatch();
   }
 
   #count(namespace: string): void {
@@ -54,6 +63,7 @@ export class Batches {
   #nextBatch(): void {
     const isBehind = performance.now() - this.#startedAt > BEHIND_MS;
     this.#started = [];
+    if (this.#isYielding) return;
     this.#startUpTo(BATCH, true);
     this.#startUpTo(isBehind ? Math.min(BATCH, this.#started.length + 1) : BATCH, false);
   }

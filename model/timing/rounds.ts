@@ -4,7 +4,7 @@
 export const LEADERSHIP = {
   /** The Lease expires this long after its last renewal. Kubernetes stores this duration in whole seconds. */
   leaseMs: 3000,
-  /** How often the holder renews the Lease, and how long one try may take. One failed try does not lose the Lease. */
+  /** How often the holder renews the Lease, and when a second try follows a slow one. One failed try does not lose the Lease. */
   renewMs: 1000,
   /** A holder that cannot renew the Lease stops acting this long before another process may take the Lease. */
   marginMs: 500,

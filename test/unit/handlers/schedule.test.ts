@@ -64,6 +64,28 @@ test("of many rounds only a few start together, and an urgent round overtakes th
   expect([started.length, started.indexOf("urgent")]).toEqual([101, 4]);
 });
 
+test.for([
+  { rounds: 100, before: 4 },
+  { rounds: 3, before: 4 },
+])("of $rounds rounds and a later one, $before start while the Lease is being renewed", async ({ rounds, before }) => {
+  const { batches } = new Schedule();
+  const renewal = Promise.withResolvers();
+  void batches.yieldTo(renewal.promise);
+  let started = 0;
+  const enter = async () => {
+    await batches.enter("shop", () => true);
+    started += 1;
+  };
+  for (let round = 0; round < rounds; round += 1) void enter();
+  await vi.runAllTimersAsync();
+  void enter();
+  await vi.runAllTimersAsync();
+  expect(started).toBe(before);
+  renewal.reject(new Error("no answer"));
+  await vi.runAllTimersAsync();
+  expect(started).toBe(rounds + 1);
+});
+
 test("a process that is behind starts a round that has become urgent, and only one other round", async () => {
   vi.useRealTimers();
   vi.useFakeTimers({ toFake: ["performance"] });

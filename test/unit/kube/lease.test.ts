@@ -96,6 +96,22 @@ describe("electLeader", () => {
     expect(log).toEqual(["+a", "-a", "+b"]);
   });
 
+  test.for(["slow", "never answered"])("a renewal that is %s does not cost the Lease", async (how) => {
+    elect("a");
+    await until(["+a"]);
+    let renewals = 0;
+    api.fault = (request, response) => {
+      if (request.method !== "PUT") return false;
+      renewals += 1;
+      if (how !== "slow") return renewals % 3 === 0;
+      const end = response.end.bind(response);
+      response.end = (...body) => void setTimeout(() => end(...body), 200);
+      return false;
+    };
+    await vi.waitFor(() => expect(renewals).toBeGreaterThan(15), { timeout: 15_000 });
+    expect(log).toEqual(["+a"]);
+  });
+
   test("a lasting 401 is a refusal until a write passes, and a 503 is none", async () => {
     const a = elect("a", undefined, 300);
     await until(["+a"]);
