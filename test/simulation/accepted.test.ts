@@ -39,5 +39,6 @@ test(`${UNANNOUNCED} has its documented loss`, async () => {
   for (let more = 1; more < SEEDS && verdict.broken !== "INV2"; more += 1)
     verdict = await pool.run({ ...plan, seed: plan.seed + more }, true);
   expect(verdict.broken).toBe("INV2");
-  expect(verdict.log).toContainEqual(expect.stringContaining("the guard makes this server the master again"));
+  // The former master's guard and the handlers can each resume it.
+  expect(verdict.log).toContainEqual(expect.stringMatching(/the guard makes this server the master again|MasterResumed/));
 });

@@ -98,22 +98,23 @@ export abstract class Sentinel extends Server {
 
   /** Returns the state that sentinelFlushConfig would write to the configuration file. */
   get file(): SentinelFile {
-    const { master } = this;
+    const { master, myId, currentEpoch } = this;
+    if (master === undefined) return { myId, currentEpoch, master };
+    // From the promotion on, the file names the promoted replica, and has the old master in its place.
+    const current = master.failover.currentAddress;
+    const replicas = master.slaves.map((one) => (one.ip === current.ip && one.port === current.port ? master : one));
     return {
-      myId: this.myId,
-      currentEpoch: this.currentEpoch,
-      master:
-        master === undefined
-          ? undefined
-          : {
-              ...master.settings,
-              ip: master.ip,
-              port: master.port,
-              configEpoch: master.configEpoch,
-              leaderEpoch: master.leaderEpoch,
-              replicas: master.slaves.map(({ ip, port }) => ({ ip, port })),
-              sentinels: master.sentinels.map(({ ip, port, runId }) => ({ ip, port, runId })),
-            },
+      myId,
+      currentEpoch,
+      master: {
+        ...master.settings,
+        ip: current.ip,
+        port: current.port,
+        configEpoch: master.configEpoch,
+        leaderEpoch: master.leaderEpoch,
+        replicas: replicas.map(({ ip, port }) => ({ ip, port })),
+        sentinels: master.sentinels.map(({ ip, port, runId }) => ({ ip, port, runId })),
+      },
     };
   }
 
