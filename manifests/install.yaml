@@ -641,7 +641,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.7.0
+          image: registry.invalid/redis-ha:0.8.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -772,14 +772,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.7.0
+          image: registry.invalid/redis-ha:0.8.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
             - --no-handlers
           env:
             - name: REDIS_HA_BOOT_IMAGE
-              value: registry.invalid/redis-ha-boot:0.7.0
+              value: registry.invalid/redis-ha-boot:0.8.0
             - name: POD_NAME
               valueFrom:
                 fieldRef:
