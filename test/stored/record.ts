@@ -25,7 +25,7 @@ ApiServer.prototype.put = function (plural, thing) {
 };`;
 
 const folder = checkOut(commit);
-const node = (...words: string[]): string => execFileSync(process.execPath, words, { cwd: folder, encoding: "utf8" });
+const node = (...words: string[]): string => execFileSync("scripts/node", words, { cwd: folder, encoding: "utf8" });
 
 /** The annotations of redis-ha that the Service has, their fields, and the step of a restore. */
 function shapesIn({ service }: Snapshot): string[] {
