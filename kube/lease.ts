@@ -123,9 +123,11 @@ export function electLeader(options: LeaderOptions): Leadership {
     wake.resolve();
   }
 
+  const isHolder = (): boolean => observed.lease?.spec?.holderIdentity === identity;
+
   function gain(sentAt: number): void {
     clearTimeout(expiry);
-    heldUntil = sentAt + leaseMs - marginMs;
+    heldUntil = Math.max(heldUntil, sentAt + leaseMs - marginMs);
     if (!stopping.signal.aborted) expiry = setTimeout(() => lose("not renewed in time"), heldUntil - performance.now());
     if (held || stopping.signal.aborted) return;
     held = true;
@@ -175,15 +177,16 @@ export function electLeader(options: LeaderOptions): Leadership {
         ? await kube.create<Lease>(PATH.leases(options.namespace), body, request)
         : await kube.replace<Lease>(path, body, request);
     storeSeen(written);
-    gain(sentAt);
+    if (isHolder()) gain(sentAt);
   }
 
   /** A second request follows a slow one, whose connection may be dead. The first goes on: the API server may only be busy. */
   async function renew(): Promise<void> {
     const answered = new AbortController();
     const first = write("renew").finally(() => answered.abort());
-    const signal = AbortSignal.any([answered.signal, stopping.signal]);
-    const second = sleep(renewMs, undefined, { signal }).then(() => write("renew"));
+    // Meanwhile the watch can have shown another holder, whose Lease a second request would take.
+    const tryAgain = (): Promise<void> => (isHolder() && !stopping.signal.aborted ? write("renew") : first);
+    const second = sleep(renewMs, undefined, { signal: answered.signal }).then(tryAgain);
     const renewal = Promise.any([first, second]).catch(() => first);
     if (held) options.onRenewal?.(renewal);
     await renewal;

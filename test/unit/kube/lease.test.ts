@@ -112,6 +112,22 @@ describe("electLeader", () => {
     expect(log).toEqual(["+a"]);
   });
 
+  test("the second try of a renewal does not take the Lease from a new holder", async () => {
+    elect("a");
+    await until(["+a"]);
+    let isWritten = false;
+    api.fault = (request) => {
+      if (request.method !== "PUT" || isWritten) return false;
+      isWritten = true;
+      const lease = api.objects.get(path);
+      api.put(path, { ...lease, spec: { ...lease.spec, holderIdentity: "b", leaseDurationSeconds: 60 } });
+      return true;
+    };
+    await until(["+a", "-a"]);
+    await new Promise((resolve) => setTimeout(resolve, 500));
+    expect([log, api.objects.get(path).spec.holderIdentity]).toEqual([["+a", "-a"], "b"]);
+  });
+
   test("a lasting 401 is a refusal until a write passes, and a 503 is none", async () => {
     const a = elect("a", undefined, 300);
     await until(["+a"]);
