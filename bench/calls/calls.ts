@@ -29,7 +29,7 @@ export function ofGroups(group: string, handlersPod: string, firstPaint: () => P
     call("promote --dry-run", `promote ${group} --dry-run || true`, getOwnPods),
     call("status -A", "status -A", way("kubectl get pods -A")),
     call("doctor -A", `doctor -A ${WITH_FINDINGS}`, way("kubectl get all -A")),
-    call("restart -A --dry-run", "restart -A --all --dry-run", way("kubectl get all -A")),
+    call("restart -A --dry-run", "restart -A --dry-run", way("kubectl get all -A")),
     { name: "the page's first paint", run: firstPaint, baseline: way("kubectl get pods -A") },
     { ...way("/metrics", `kubectl get --raw ${proxy}/metrics`), baseline: way("kubectl get --raw /metrics") },
   ];

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
+import { messageOf } from "../../model/text/error.ts";
 import { bundle } from "../../scripts/bundle/bundle.ts";
 import { chooseKubernetes, kubernetesPrograms } from "../../scripts/cluster/build/all.ts";
 import { run } from "../../scripts/cluster/process.ts";
@@ -61,17 +62,24 @@ export class Stopwatch {
     return (await run("sh", ["-ec", line], { cwd: this.folder, env: this.#env })).stdout;
   }
 
+  /** A call that fails gets no row and sets the exit code. The other calls are still timed. */
   async time(input: string, calls: readonly Call[]): Promise<void> {
-    for (const call of calls.filter(({ name }) => this.#only.test(name))) {
-      const [own, other] = [[], []] as [number[], number[]];
-      for (const start = performance.now(); own.length < MOST.rounds && performance.now() - start < MOST.ms; ) {
-        other.push(await this.#timeOnce(call.baseline));
-        await call.prepare?.();
-        own.push(await this.#timeOnce(call));
-      }
-      this.timings.push({ what: call.name, input, ms: median(own), baseline: call.baseline.name, baselineMs: median(other) });
-      say(`${call.name}, ${input}: ${Math.round(median(own))} ms, against ${Math.round(median(other))} ms`);
+    for (const call of calls.filter(({ name }) => this.#only.test(name)))
+      await this.#compare(input, call).catch((error: unknown) => {
+        say(`FAILED ${call.name}, ${input}: ${messageOf(error)}`);
+        process.exitCode = 1;
+      });
+  }
+
+  async #compare(input: string, call: Call): Promise<void> {
+    const [own, other] = [[], []] as [number[], number[]];
+    for (const start = performance.now(); own.length < MOST.rounds && performance.now() - start < MOST.ms; ) {
+      other.push(await this.#timeOnce(call.baseline));
+      await call.prepare?.();
+      own.push(await this.#timeOnce(call));
     }
+    this.timings.push({ what: call.name, input, ms: median(own), baseline: call.baseline.name, baselineMs: median(other) });
+    say(`${call.name}, ${input}: ${Math.round(median(own))} ms, against ${Math.round(median(other))} ms`);
   }
 
   async #timeOnce({ run }: Way): Promise<number> {
