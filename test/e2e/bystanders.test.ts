@@ -139,8 +139,13 @@ test("this file knows each policy and each webhook", () => {
   const names = [...POLICIES.map(({ metadata }) => metadata.name), ...WEBHOOKS.map(({ name }) => name)];
   expect(names.toSorted()).toEqual(KNOWN.toSorted());
   // Kubernetes evaluates a policy once for each parameter, and only an objectSelector comes before that.
-  for (const { metadata, spec } of POLICIES.filter(({ spec }) => spec.paramKind !== undefined))
-    expect(spec.matchConstraints.objectSelector, metadata.name).toEqual({ matchLabels: { [LABEL.managedBy]: "redis-ha" } });
+  // A policy that must see foreign objects gets only redis-ha's own objects of their namespace as parameters.
+  const own = { matchLabels: { [LABEL.managedBy]: "redis-ha" } };
+  for (const { metadata, spec } of POLICIES.filter(({ spec }) => spec.paramKind !== undefined)) {
+    const { paramRef } = ALL.find((one) => one.spec?.policyName === metadata.name).spec;
+    const selector = spec.matchConstraints.objectSelector ?? (paramRef.namespace === undefined && paramRef.selector);
+    expect(selector, metadata.name).toEqual(own);
+  }
 });
 
 test("foreign requests cost no more beside 300 objects, and are admitted while redis-ha is stopped", async ({ k8s }) => {
