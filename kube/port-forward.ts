@@ -36,7 +36,8 @@ export async function forward(endpoint: Endpoint, wanted: Forward, timeoutMs: nu
   // After the headers, the answer reports each error.
   request.on("error", () => undefined);
   const [answer] = await once(request, "response").finally(() => clearTimeout(timer));
-  return answer;
+  // containerd keeps the tunnel open for a second after the answer, and the program could not end before that.
+  return answer.once("close", () => connection.destroy());
 }
 
 const broken = (pod: string, why: string): KubeError =>

@@ -79,7 +79,7 @@ export class Stopwatch {
       own.push(await this.#timeOnce(call));
     }
     this.timings.push({ what: call.name, input, ms: median(own), baseline: call.baseline.name, baselineMs: median(other) });
-    say(`${call.name}, ${input}: ${Math.round(median(own))} ms, against ${Math.round(median(other))} ms`);
+    say(`${call.name} ${input}: ${Math.round(median(own))} ms, against ${Math.round(median(other))} ms`);
   }
 
   async #timeOnce({ run }: Way): Promise<number> {
@@ -97,7 +97,7 @@ export class Stopwatch {
       const page = await browser.newPage();
       const start = performance.now();
       await page.goto(String(line).split(" ")[0] ?? "", { waitUntil: "commit" });
-      await page.waitForFunction(`document.body?.textContent.includes(${JSON.stringify(text)})`);
+      await page.getByText(text).first().waitFor();
       return performance.now() - start;
     } finally {
       dashboard.kill();
