@@ -70,15 +70,15 @@ async function startGroup(k8s: K8s): Promise<Group> {
   await giveStoreLogin(k8s, NAMESPACE);
   await k8s.kubectl(["apply", "-f", "-"], { input: `${quickstartWith(archiveAt("calls"))}\n---\n${plainRedis("plain")}` });
   const group = new Group(k8s, await ClientPod.start(k8s, NAMESPACE), NAMESPACE);
-  await untilReady(group);
+  await untilWhole(group);
   return group;
 }
 
-const untilReady = (group: Group): Promise<unknown> =>
-  waitUntil("a ready group", 4 * WHOLE_MS, () => group.ready({ replicas: 2, sentinels: 3 }));
+const untilWhole = (group: Group): Promise<unknown> =>
+  waitUntil("a whole group", 4 * WHOLE_MS, () => group.whole({ replicas: 2, sentinels: 3 }, { lists: false }));
 
 async function withKeys(stopwatch: Stopwatch, group: Group, count: number, random: Random): Promise<void> {
-  await untilReady(group);
+  await untilWhole(group);
   const onKeys = async (keys: { prefix: string; count: number }, call: string): Promise<void> =>
     await forEachKey(group.client, await group.throughService(), keys, call);
   const set = `redis.call('SET', key, string.rep(redis.sha1hex(key), 2):sub(1, ${random.integer(20, 60)}))`;
@@ -89,7 +89,7 @@ async function withKeys(stopwatch: Stopwatch, group: Group, count: number, rando
     "redis-ha backup cache live.rdb --yes; kubectl exec -i deployment/plain -- sh -c 'cat >/tmp/dump.rdb && redis-cli debug reload nosave' <live.rdb",
   );
   for (const call of ofKeys(new Date().toISOString(), () => onKeys(FEW, "redis.call('DEL', key)"))) {
-    await untilReady(group);
+    await untilWhole(group);
     await stopwatch.time(counted(count, "key"), [call]);
   }
 }
