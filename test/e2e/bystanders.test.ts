@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { PATH } from "../../kube/paths.ts";
 import { HANDLERS_ACCOUNT, LABEL } from "../../model/names.ts";
-import { PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
+import { EXAMPLES, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { withNamespace } from "./lib/admission-space.ts";
 import { addForeignObjects, foreignPodSpec } from "./lib/foreign-objects.ts";
@@ -132,6 +132,9 @@ async function withOptionalPolicies(k8s, work) {
     await work();
   } finally {
     await k8s.kubectl(["delete", "-f", "-"], { input });
+    // The API server enforces a deleted policy for a moment longer, and would refuse the next test's group.
+    const tryGroup = ["apply", "--dry-run=server", "-n", "default", "-f", join(EXAMPLES, "quickstart.yaml")];
+    await waitUntil("the end of the optional policies", 30_000, () => k8s.kubectl(tryGroup));
   }
 }
 
