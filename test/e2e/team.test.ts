@@ -76,6 +76,7 @@ test("a team waits for its group, reads its verdict, and changes it", async ({ k
   expect(await team("restart", "cache", "--yes")).toMatchObject({ code: 0 });
 
   const pods = async () => (await kubectl("get", "pods", "-l", "app=cache", "-o", "name")).stdout.trim().split("\n");
+  await waitUntil("the end of the last old pod", WHOLE_MS, async () => expect(await pods()).toHaveLength(3));
   const three = await pods();
   await kubectl(as, "annotate", "--overwrite", "deployment", "cache", "redis-ha.io/replicas=4");
   await waitUntil("four pods", WHOLE_MS, () => space.group().whole({ replicas: 3, sentinels: 4 }));
