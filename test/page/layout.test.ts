@@ -84,10 +84,10 @@ test("a command in a warning can be copied", async () => {
 
 test("overview and group say that writes fail, until keys are deleted", async () => {
   const { page, close } = await openPage(browser, address);
-  expect(await page.locator(".group").textContent()).toMatch(/^Writes fail.*has reached its maxmemory of 20 MiB/);
+  expect(await page.locator(".group").textContent()).toMatch(/^degraded.*writes fail: .*has reached its maxmemory of 20 MiB/);
   await page.locator(".group").click();
-  await page.waitForSelector('.verdict[data-state="Writes fail"]');
+  await page.waitForSelector('.verdict[data-state="degraded"]');
   info = {};
-  await page.waitForSelector('.verdict[data-state="Healthy"]');
+  await page.waitForSelector('.verdict[data-state="ok"]');
   await close();
 });

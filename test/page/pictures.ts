@@ -27,7 +27,7 @@ try {
   const address = await app.listen({ port: 0, host: "127.0.0.1" });
   for (const [name, options] of Object.entries(PICTURES)) {
     const { page, close } = await openPage(browser, `${address}/#/shop/cache`, options);
-    await page.waitForSelector('.verdict[data-state="Healthy"]');
+    await page.waitForSelector('.verdict[data-state="ok"]');
     await arrowAtRest(page);
     await page.screenshot({ path: join(FOLDER, `${name}.png`), fullPage: true });
     if (name === "group-light") await page.locator(".picture-card").screenshot({ path: join(FOLDER, "now.png") });
