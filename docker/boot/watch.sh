@@ -385,12 +385,19 @@ as_disconnected_replica() {
 # The handlers set replica-priority to 0 while they wait for a restarting master (handlers/decide/failover/await-restart.ts).
 # That must not outlive them, or Sentinel could promote nobody. The guard has its own reasons for that value.
 restore_priority() {
-  [ "$restored" = yes ] && [ "$priority" != 0 ] && [ "$(own_setting replica-priority)" = 0 ] || return 0
-  case $(own_setting proc-title-template) in *' standing=good') ;; *' standing='*) return 0 ;; esac
+  [ "$restored" = yes ] && [ "$priority" != 0 ] && is_withdrawn_by_handlers || return 0
   # The handlers' end changes no reply that the guard watches, so the rounds must go on.
   quiet_rounds=0
-  handlers_are_away && [ "$(own config set replica-priority "$priority")" = OK ] || return 0
+  handlers_are_away || return 0
+  # The guard changes the priority and its report one after the other. In between, they look like the handlers' work.
+  sleep 2
+  is_withdrawn_by_handlers && [ "$(own config set replica-priority "$priority")" = OK ] || return 0
   log "restored replica-priority, because the handlers are away"
+}
+
+is_withdrawn_by_handlers() {
+  case $(own_setting proc-title-template) in *' standing=good') ;; '' | *' standing='*) return 1 ;; esac
+  [ "$(own_setting replica-priority)" = 0 ]
 }
 
 # as_syncing_replica HOST PORT: the server is in a full sync with its master at HOST PORT.

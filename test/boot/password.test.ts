@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { hashOf } from "../../handlers/observe/servers/logins.ts";
@@ -15,7 +15,7 @@ import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
-import { until } from "./wait.ts";
+import { until, untilKey } from "./wait.ts";
 import { Writer } from "./writer.ts";
 
 const SECOND = `2nd "one" \\ $x 'y`;
@@ -127,6 +127,16 @@ async function untilOtherSentinels(
   await until(what, both, 60_000);
 }
 
+/** Returns an open connection. undefined: the server has refused or closed it, as it closes all after a change of its role. */
+async function logIn(pod: Pod, password: string): Promise<Socket | undefined> {
+  const socket = connect({ host: pod.ip, port: REDIS_PORT }).on("error", () => undefined);
+  socket.write(`*2\r\n$4\r\nAUTH\r\n$${password.length}\r\n${password}\r\n`);
+  const reply = await Promise.race([once(socket, "data"), once(socket, "close")]).catch(String);
+  if (String(reply) === "+OK\r\n") return socket;
+  socket.destroy();
+  return undefined;
+}
+
 async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promise<void> {
   const all = async (password: string, accepted: boolean): Promise<boolean> =>
     await until(
@@ -167,9 +177,7 @@ async function changeAndRestart(pods: readonly Pod[], handlers: Handlers): Promi
   handlers.start();
   await whole(pods, handlers, THIRD);
   await all(SECOND, true);
-  const stays = connect({ host: other.ip, port: REDIS_PORT }).on("error", () => undefined);
-  stays.write(`*2\r\n$4\r\nAUTH\r\n$${SECOND.length}\r\n${SECOND}\r\n`);
-  expect(String(await once(stays, "data"))).toBe("+OK\r\n");
+  const stays = await until("a connection with the second password", () => logIn(other, SECOND));
   for (const pod of [first, replica]) {
     restart(pod, THIRD);
     await whole(pods, handlers, THIRD);
@@ -273,6 +281,9 @@ test.concurrent.each(isFullRun() ? ["redis 7.0", "valkey 9.1"] : ["redis 7.0"])(
         const first = await whole(pods, handlers, PASSWORD);
         for (const pod of pods)
           await until("an electable server", async () => (await pod.config("replica-priority"))["replica-priority"] === "100");
+        // Without a write the replicas have nothing that the restarted master lacks, and it may keep its role.
+        await first.call("set", "key", "kept");
+        await untilKey(pods, "key");
         await pods.find((pod) => pod !== first)?.call("config", "set", "requirepass", SECOND);
         await only(SECOND, PASSWORD);
         await handlers.untilNotice("PasswordSetAtRunTime");
@@ -282,6 +293,7 @@ test.concurrent.each(isFullRun() ? ["redis 7.0", "valkey 9.1"] : ["redis 7.0"])(
         await until("another master", async () => handlers.master !== undefined && handlers.master !== first, 60_000);
         const master = await whole(pods, handlers, SECOND);
         await only(SECOND, PASSWORD);
+        expect(await ask(master.ip, REDIS_PORT, { password: SECOND, tls: undefined }, ["get", "key"])).toEqual(["kept"]);
 
         // The password of the manifest ends this state.
         await ask(master.ip, REDIS_PORT, { password: SECOND, tls: undefined }, ["config", "set", "requirepass", PASSWORD]);

@@ -10,6 +10,7 @@ import { until } from "./wait.ts";
 
 const SLOW_MS = 60_000;
 const TEST = { timeout: 240_000 };
+const RESTORED = "restored replica-priority";
 
 const priorityOf = async (pod: Pod): Promise<string | undefined> => (await pod.config("replica-priority"))["replica-priority"];
 const minReplicasOf = async (pod: Pod): Promise<string | undefined> =>
@@ -78,11 +79,13 @@ for (const kind of [{ version: "redis 8.0" }, { version: "valkey 9.1", shell: "a
     await call(master, "config", "set", "client-output-buffer-limit", "replica 32768 0 0");
     await call(master, "eval", "for i = 1, 40 do redis.call('set', i, string.rep('x', 100000)) end", "0");
     for (const pod of replicas) await untilReport(pod, { standing: "copying" });
-    expect(await Promise.all(replicas.map(priorityOf))).toEqual(["0", "0"]);
+    // The guard sends its report and the priority as two commands.
+    await until("no electable replica", async () => (await Promise.all(replicas.map(priorityOf))).join() === "0,0");
 
     // The handlers would lower the number now. The guard raises it again without them.
     await call(master, "config", "set", "min-replicas-to-write", "0", "client-output-buffer-limit", "replica 0 0 0");
     expect(await call(master, "set", "key", "during the copy")).toEqual(["OK"]);
+    for (const pod of replicas) expect(await pod.redis.log()).not.toContain(RESTORED);
     await call(master, "config", "set", "repl-diskless-sync-delay", "0");
     for (const pod of replicas) await untilReport(pod, { standing: "good" });
     await until("the former priorities", async () => (await Promise.all(replicas.map(priorityOf))).join() === "7,100", SLOW_MS);
@@ -90,3 +93,13 @@ for (const kind of [{ version: "redis 8.0" }, { version: "valkey 9.1", shell: "a
     await until("a protected master", async () => (await minReplicasOf(master)) === "1", SLOW_MS);
   });
 }
+
+test.concurrent("a priority of 0 that the handlers have set does not outlive them", TEST, async (context) => {
+  const group = await startGroup(context, { version: "redis 7.0", withDefaults: true });
+  const { master, replica, call } = group;
+  await untilArmed(group);
+  await call(replica, "config", "set", "replica-priority", "0");
+  master.redis.kill();
+  await until("the former priority", async () => (await priorityOf(replica)) === "100", SLOW_MS);
+  await until("the line in the log", async () => (await replica.redis.log()).includes(RESTORED));
+});

@@ -67,7 +67,8 @@ function proofOfDeath(
   const own = ownRedis(dead);
   if (own !== undefined) {
     if (hasResigned(own)) return promoted === undefined ? undefined : `it has stepped down, and ${promoted} was promoted already`;
-    return own.role === "replica" && !own.linkUp && !isFollowingMember(facts, own.master)
+    const waitsForMaster = own.master?.port === PLACEHOLDER.port || !isFollowingMember(facts, own.master);
+    return own.role === "replica" && !own.linkUp && waitsForMaster
       ? (followsStranger(facts, dead) ?? "its process restarted and waits for a master")
       : undefined;
   }
