@@ -30,6 +30,9 @@ const LONG = [
   "leave-group",
   "three-deployments",
   "password-steps",
+  "slow-stop",
+  "team",
+  "full-cache",
 ];
 
 /** Without earlier timings, Vitest begins with the largest files. These are small, but compute for long. */

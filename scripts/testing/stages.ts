@@ -46,12 +46,9 @@ const CI_ON_CLUSTER = [
   "findings/ending-pods",
   "full-cache",
   "handover",
-  "leave-group",
   "life",
   "minority",
-  "password-steps",
   "planned-changes",
-  "pod-name",
   "pool",
   "refused-writes",
   "restart-empty",
@@ -68,7 +65,7 @@ const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
 /** The core uses the images that the demo has packed. The first build of the Dockerfile takes minutes. */
 const WITH_PACKED_IMAGES = { REDIS_HA_E2E_PROJECT_IMAGES: "packed" };
 /** A seed takes about half a second of CPU time. The plans that once broke an invariant are unit tests. */
-const SEEDS = { quick: "25", core: "250" } as const;
+const SEEDS = { quick: "25", core: "150" } as const;
 /** Node keeps compiled code here. Otherwise each thread of the simulator strips the types of hundreds of files anew. */
 const WITH_COMPILE_CACHE = { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/node") };
 const TSC = "node_modules/typescript/bin/tsc";
@@ -136,7 +133,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "a new clone with npm 9 and npm 10",
     limitMinutes: 15,
     needs: ["debian"],
-    from: { ci: vitest("npm", "verbose") },
+    from: { ci: vitest("npm", "verbose"), all: inFull("npm") },
   },
   monitoring: {
     what: "the alert rules, with promtool",

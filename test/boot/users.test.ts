@@ -6,6 +6,7 @@ import { describe, expect, test } from "vitest";
 import { ENV, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { replicaPassword } from "../../model/users/replica-password.ts";
 import { USER } from "../../model/users/separate-users.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
@@ -165,8 +166,9 @@ const rights = async ({ pods }: Handlers): Promise<boolean[]> =>
     ([reply]) => reply === "default",
   );
 
-test.concurrent.each(["redis 7.0", "valkey 9.1"])(
+forChosen(test.concurrent, ["redis 7.0", "valkey 9.1"], (version) => version === "valkey 9.1" || isFullRun("USERS"))(
   "a running group of %s gets separate users and loses them again, without a lost write",
+  { timeout: 300_000 },
   async (version) => {
     const sandbox = await Sandbox.make(await serverBinary(version));
     const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")];
@@ -216,7 +218,6 @@ test.concurrent.each(["redis 7.0", "valkey 9.1"])(
       await sandbox.close();
     }
   },
-  300_000,
 );
 
 test.concurrent("pods with shared and with separate users fail over without redis-ha, with either kind as master", async () => {

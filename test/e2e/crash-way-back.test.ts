@@ -1,12 +1,13 @@
 /** Kills the leading handler on the way back from a group to a plain Redis. The next leader must finish it. */
 import { expect, onTestFinished } from "vitest";
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { forChosen, isFullRun } from "../full-run.ts";
 import { untilWell } from "./lib/handlers.ts";
 import { GROUP, Plain, STEP_MS } from "./lib/plain.ts";
 import { test } from "./lib/scenario.ts";
 import { stopLeaderAt } from "./lib/stop-leader.ts";
 
-test.for(["promoted", "patched"])(
+forChosen(test, ["promoted", "patched"], (step) => step === "promoted" || isFullRun("CRASH"))(
   "the plain Redis keeps its writes if the leader dies at the step %s",
   { timeout: 480_000 },
   async (step, { k8s, space }) => {

@@ -10,6 +10,7 @@ import { REASON } from "../../model/reasons.ts";
 import { type Group, isReady, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { type K8s, signal } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { isFullRun } from "../full-run.ts";
 import { commandLine } from "./lib/cli.ts";
 import { ownCluster } from "./lib/clusters.ts";
 import { countOf, seed } from "./lib/data.ts";
@@ -117,28 +118,32 @@ describe("all pods of a StatefulSet are deleted at once", () => {
     await nothingLost(group);
   });
 
-  test("RDB: without the last master's volume the freshest wins after recovery-wait, with its age in the Event; recreated empty volumes never win", {
-    timeout: TEST_MS,
-  }, async ({ k8s, space }) => {
-    const given = await groupWithStaleReplica(k8s, space, manifest(false, { "recovery-wait": "15s" }));
-    const { group, fresh } = given;
-    try {
-      await outage(k8s, given);
-      await waitUntil("a master", 90_000, async () => expect(await masters(group)).toEqual([fresh]));
-      const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.Recovered);
-      say(event.message);
-      expect(event.message).toContain(fresh);
-      expect(event.message).toMatch(/files were last written at 20\d\d-/);
-      await waitUntil("the Service", 10_000, async () => expect((await group.master()).name).toBe(fresh));
+  test.runIf(isFullRun())(
+    "RDB: without the last master's volume the freshest wins after recovery-wait, with its age in the Event; recreated empty volumes never win",
+    {
+      timeout: TEST_MS,
+    },
+    async ({ k8s, space }) => {
+      const given = await groupWithStaleReplica(k8s, space, manifest(false, { "recovery-wait": "15s" }));
+      const { group, fresh } = given;
+      try {
+        await outage(k8s, given);
+        await waitUntil("a master", 90_000, async () => expect(await masters(group)).toEqual([fresh]));
+        const event = await waitForEvent(k8s, space.namespace, "Service", "store-master", REASON.Recovered);
+        say(event.message);
+        expect(event.message).toContain(fresh);
+        expect(event.message).toMatch(/files were last written at 20\d\d-/);
+        await waitUntil("the Service", 10_000, async () => expect((await group.master()).name).toBe(fresh));
+        await nothingLost(group);
+      } finally {
+        await k8s.kubectl(["uncordon", given.node, given.other]);
+      }
+      await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
       await nothingLost(group);
-    } finally {
-      await k8s.kubectl(["uncordon", given.node, given.other]);
-    }
-    await waitUntil("a whole group", WHOLE_MS, async () => await group.whole(EXPECTED));
-    await nothingLost(group);
-    await volumesMadeAnew(k8s, given);
-    await nothingLost(group);
-  });
+      await volumesMadeAnew(k8s, given);
+      await nothingLost(group);
+    },
+  );
 
   // The next two tests cordon no node and measure no time, so they can run side by side.
   test.concurrent("one pod after the other: the last master is created last, and the group waits for it", {

@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import { REASON } from "../../../model/reasons.ts";
 import type { Group } from "../../../scripts/driver/group.ts";
 import { waitUntil } from "../../../scripts/driver/wait.ts";
+import { isFullRun } from "../../full-run.ts";
 import { eventsSoFar, waitForEvent } from "../lib/events.ts";
 import { type Space, test } from "../lib/scenario.ts";
 import { info, monitored, podNamed, redis, SENTINEL } from "./lib/ask.ts";
@@ -29,7 +30,7 @@ async function scaledToOne(space: Space): Promise<Group> {
   return group;
 }
 
-test("the quorum is lowered only when the sentinels of deleted pods have ended", async ({ space }) => {
+test.runIf(isFullRun())("the quorum is lowered only when the sentinels of deleted pods have ended", async ({ space }) => {
   const group = await scaledToOne(space);
   await untilConfigured(group, A);
   for (const pod of [A, B, C]) expect(await monitored(group, pod, "quorum"), `the quorum of ${pod}`).toBe("2");
