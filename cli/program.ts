@@ -37,8 +37,9 @@ function globalHelp(): string {
 
 /** @param args the words after the program's name */
 export async function runProgram(args: readonly string[]): Promise<void> {
-  // A completion script has the flags of all commands.
-  const program = await createProgram((name) => args.includes(name) || args.includes("completion"));
+  // After a command, a word such as `report` is its argument. A completion script has the flags of all commands.
+  const named = COMMANDS.some(({ name }) => name === args[0]) ? args.slice(0, 1) : args;
+  const program = await createProgram((name) => named.includes(name) || named.includes("completion"));
   const words = commandFirst(program, args);
   const [name = ""] = words;
   const advice = adviceForUnknown(name);
