@@ -1,4 +1,4 @@
-/** Says which keys `restore --keys` brings back, or why they do not fit. Pure. */
+/** Says which keys `restore --keys` brings back and with which commands, or why they do not fit. Pure. */
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { plural } from "../../model/text/plural.ts";
 import { bytes } from "../terminal.ts";
@@ -72,3 +72,25 @@ const ESCAPES: readonly string[] = Array.from({ length: 256 }, (_, byte) => `\\x
 /** Any bytes as one word for redis-cli. */
 export const quoted = (word: Buffer): string =>
   `"${word.toString("latin1").replace(/[^ -~]|["\\]/g, (byte) => ESCAPES[byte.charCodeAt(0)] ?? "")}"`;
+
+export interface Dump {
+  readonly name: Buffer;
+  readonly expiresAt: number;
+  readonly value: Buffer;
+}
+
+/**
+ * A line for redis-cli, whose reply has an OK for each restored key. redis-cli waits for each reply, so a script restores
+ * many keys at once. A single key can be large, and Lua would copy it.
+ */
+export function restoreCommand(dumps: readonly Dump[], replaces: boolean): string {
+  const options = replaces ? ["ABSTTL", "REPLACE"] : ["ABSTTL"];
+  const names = dumps.map(({ name }) => quoted(name)).join(" ");
+  const values = dumps.map(({ expiresAt, value }) => `${expiresAt} ${quoted(value)}`).join(" ");
+  if (dumps.length === 1) return `RESTORE ${names} ${values} ${options.join(" ")}`;
+  const script =
+    "local r = {} for i, k in ipairs(KEYS) do " +
+    `local one = redis.pcall('RESTORE', k, ARGV[2 * i - 1], ARGV[2 * i], '${options.join("', '")}') ` +
+    "if one.err and not one.err:find('^BUSYKEY') then return one end r[i] = one.ok or 'exists' end return r";
+  return `EVAL "${script}" ${dumps.length} ${names} ${values}`;
+}

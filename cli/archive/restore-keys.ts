@@ -1,6 +1,6 @@
 /**
  * `redis-ha restore --keys`: copies matching keys from a temporary server into the running group. The commands go through
- * the master's own redis-cli, one at a time, so they need no password or network route, and clients get their turns.
+ * the master's own redis-cli, so they need no password or network route. The batches are small, so clients get their turns.
  */
 import { amountOf } from "../../model/servers/resources.ts";
 import { plural } from "../../model/text/plural.ts";
@@ -11,7 +11,7 @@ import { colorsFor, harmless, progress } from "../terminal.ts";
 import { exportPod, withExportPod } from "./export-pod.ts";
 import { type Group, idOf, type Member, readerOf } from "./group.ts";
 import { archiveWords, askArchiver, askPlan, lastLines, type Place, placeOf } from "./in-pod.ts";
-import { planKeys, planLines, quoted, whyNoRoom } from "./key-plan.ts";
+import { planKeys, planLines, quoted, restoreCommand, whyNoRoom } from "./key-plan.ts";
 import { type Key, KeySource } from "./key-source.ts";
 import { type AskingFlags, agreed, interruptible, printResult } from "./output.ts";
 import { runInShell } from "./pod-shell.ts";
@@ -96,22 +96,20 @@ async function copyKeys(to: Destination, source: KeySource, name: string, flags:
   let restored = 0;
   async function* commands(): AsyncGenerator<string> {
     for (const keys of batchesOf(chosen)) {
-      const restores = (await source.dump(keys)).flatMap(([expiresAt, value], at) =>
-        value === null
-          ? []
-          : `RESTORE ${quoted(keys[at]?.name as Buffer)} ${expiresAt} ${quoted(value)} ABSTTL${replaces ? " REPLACE" : ""}`,
+      const dumps = (await source.dump(keys)).flatMap(([expiresAt, value], at) =>
+        value === null ? [] : { name: keys[at]?.name as Buffer, expiresAt, value },
       );
       // WAIT lets the replicas keep up.
       yield [
         `SELECT ${keys[0]?.db}`,
-        ...restores,
+        ...(dumps.length === 0 ? [] : [restoreCommand(dumps, replaces)]),
         `WAIT ${group.members.filter((one) => one.isReady && !one.isMaster).length} 1000`,
       ].join("\n");
     }
   }
   let isSelecting = true;
   const copying = send(to, commands(), (reply) => {
-    if (reply === OK && !isSelecting) restored += 1;
+    if (!isSelecting) restored += reply.split(",").filter((one) => one === OK).length;
     isSelecting = /^\d+$/.test(reply);
   });
   await progress(() => `${restored} of ${chosen.length} keys are back`, copying);
@@ -125,7 +123,7 @@ const BATCH = { keys: 500, bytes: 1024 * 1024 } as const;
 function* batchesOf(keys: readonly Key[]): Generator<Key[]> {
   let [batch, bytes] = [[] as Key[], 0];
   for (const key of keys) {
-    if (batch.length > 0 && (batch[0]?.db !== key.db || batch.length >= BATCH.keys || bytes >= BATCH.bytes)) {
+    if (batch.length > 0 && (batch[0]?.db !== key.db || batch.length >= BATCH.keys || bytes + key.bytes > BATCH.bytes)) {
       yield batch;
       [batch, bytes] = [[], 0];
     }

@@ -136,7 +136,7 @@ test(
       "docker.io/library/redis:7",
       {},
     );
-    const count = 100_000;
+    const count = 300_000;
     await ask("EVAL", `for i = 1, ${count} do redis.call('SET', 'cart:' .. i, i) end`, "0");
     await ask("WAIT", "2", "5000");
     await json("backup", "cache", file);
@@ -151,6 +151,8 @@ test(
 
     const running = run(...restore);
     await waitUntil("the first keys", 2 * WHOLE_MS, async () => expect(await ask("DBSIZE")).toBeGreaterThan(0));
+    // The rest must not arrive before the kill.
+    await ask("CLIENT", "PAUSE", "10000", "WRITE");
     await killMaster();
     expect(await running).toMatchObject({ code: 3, stderr: expect.stringContaining("the same command") });
     await whole();
