@@ -50,8 +50,8 @@ export interface Leadership {
   /** The answer with which the API server has refused this process's writes of the Lease for REFUSED_LEASES times `leaseMs`. */
   readonly refusal: KubeError | undefined;
   /**
-   * Releases the Lease, so that the next holder need not wait until it expires. First waits for any write of the Lease
-   * that is under way. The request that releases the Lease then takes at most 2 s.
+   * Releases the Lease, so that the next holder need not wait until it expires. First waits for the answer to a write that
+   * is under way. A slower second try of it is harmless, because it names an old resourceVersion. The release takes at most 2 s.
    */
   stop(): Promise<void>;
 }
