@@ -137,7 +137,8 @@ test(
       {},
     );
     const count = 300_000;
-    await ask("EVAL", `for i = 1, ${count} do redis.call('SET', 'cart:' .. i, i) end`, "0");
+    for (let done = 0; done < count; done += 10_000)
+      await ask("EVAL", `for i = ${done + 1}, ${done + 10_000} do redis.call('SET', 'cart:' .. i, i) end`, "0");
     await ask("WAIT", "2", "5000");
     await json("backup", "cache", file);
     await ask("FLUSHALL");
