@@ -30,6 +30,12 @@ async function adoptOnClaim(cache: Cache): Promise<void> {
   await expectGroup(cache, 1);
 }
 
+/** A new Deployment on the older claim is refused, but an existing one can be changed to use it. */
+async function recreateWithoutVolume(cache: Cache): Promise<void> {
+  await cache.change("delete", "--cascade=foreground");
+  await cache.apply({ annotations: {}, spec: { replicas: 0 } });
+}
+
 async function refusalOf({ k8s, namespace }: Cache, annotations: Readonly<Record<string, string>>): Promise<string> {
   const pairs = Object.entries(annotations).map((pair) => pair.join("="));
   return (await k8s.kubectl(["-n", namespace, "annotate", "deployment", "cache", ...pairs], { allowFailure: true })).stderr;
@@ -180,7 +186,7 @@ sideBySide("adoption", 4, {
 
   async "a plain Redis on the older claim"(cache) {
     await adoptOnClaim(cache);
-    await cache.change("delete", "--cascade=foreground");
+    await recreateWithoutVolume(cache);
     await cache.rollOut({ ...ON_CLAIM, annotations: {} });
     await follow(ADVICE.giveUpNewerData(cache.namespace, [SIBLING]), cache.events);
     await cache.expectKeys();
@@ -188,7 +194,7 @@ sideBySide("adoption", 4, {
 
   async "a plain Redis that has gone on beside the claim of a former group"(cache) {
     await adoptOnClaim(cache);
-    await cache.change("delete", "--cascade=foreground");
+    await recreateWithoutVolume(cache);
     await cache.kubectl("delete", "services", "--all");
     const [plain] = await cache.startPlain(ON_CLAIM);
     await cache.untilReply(cache.service, "OK", "set", "written by", "plain");

@@ -89,7 +89,7 @@ test("a stall, a kill and a limit each get a Warning that names the cause", { ti
   // Stop short of the limit, so that the handlers see the server before it is killed.
   await run("CONFIG", "SET", "maxmemory", "46mb");
   expect(await fillUntil(REASON.MemoryLow)).toContain("memory limit of 64 MiB");
-  expect((await cli.run("status", "-n", namespace, "small")).stdout).toMatch(/\d+ MiB of 64 MiB, maxmemory 46 MiB/);
+  expect((await cli.run("status", "-n", namespace, "small", "--verbose")).stdout).toMatch(/\d+ MiB of 64 MiB, maxmemory 46 MiB/);
   await run("CONFIG", "SET", "maxmemory", "0");
   expect(await fillUntil(REASON.ServerKilled)).toMatch(/exit code 137.*memory limit of 64 MiB/);
 
