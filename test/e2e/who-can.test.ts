@@ -119,7 +119,7 @@ test.concurrent("an exporter's user from ACL SETUSER holds the adoption back, un
   await cache.untilReply(cache.service, "OK", "acl", "setuser", "exporter", "on", ">own", "+info", "+config|get");
   await cache.kubectl("create", "secret", "generic", "login", `--from-literal=password=${PASSWORD}`);
   await cache.adopt(`${ANNOTATION.auth}=secret:login/password`);
-  const access = { container: "redis", open: false, port: REDIS_PORT, isValkey: false };
+  const access = { open: false, port: REDIS_PORT, isValkey: false };
   const old = { group: cache.group, pod: nameOf(plain), plain: access };
   await follow(ADVICE.denyConfigGet(old, "exporter"), cache.events, { password: PASSWORD });
   await cache.expectMended();

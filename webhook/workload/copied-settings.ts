@@ -24,8 +24,9 @@ export function copySettings(old: WorkloadFacts | undefined, workload: WorkloadF
   const wanted = withDerived(workload, derived);
   const previous = old === undefined ? {} : withDerived(old, old.record.settings);
 
-  const mayLag = (key: string): boolean =>
-    key === ANNOTATION.replicas && template.annotations[key] === old?.template.annotations[key];
+  // A workload that is created from a stored one may take over that one's pods, as after `--cascade=orphan`.
+  const { template: ofPods } = old ?? workload;
+  const mayLag = (key: string): boolean => key === ANNOTATION.replicas && template.annotations[key] === ofPods.annotations[key];
 
   const copied: Record<string, string> = {};
   const warnings: string[] = [];
@@ -47,9 +48,9 @@ export function copySettings(old: WorkloadFacts | undefined, workload: WorkloadF
     withAnnotations(template, { ...workload.unknownAnnotations, ...copies }, removed);
   // Another number of pods is no reason to replace them. So that copy lags until the template changes anyway.
   const { [ANNOTATION.replicas]: _, ...lagging } = copied;
-  const stored = old?.template.annotations[ANNOTATION.replicas];
+  const stored = ofPods.annotations[ANNOTATION.replicas];
   if (stored !== undefined) lagging[ANNOTATION.replicas] = stored;
-  const keepsPods = old !== undefined && workload.ownReplicas !== undefined && isSameTemplate(withCopies(lagging), old.template);
+  const keepsPods = workload.ownReplicas !== undefined && isSameTemplate(withCopies(lagging), ofPods);
 
   return {
     copied: keepsPods ? lagging : copied,

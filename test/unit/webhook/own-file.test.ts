@@ -96,6 +96,14 @@ describe.for([MEMORY, STATEFUL])("a change of redis-ha.io/replicas of a $kind", 
     expect([five, four].map(templateOf)).toEqual([templateOf(three), templateOf(three)]);
   });
 
+  test.for([byOneCommand, byThreeCommands])("replaces no pod when the workload is made again from its copy: %#", (make) => {
+    const five = sized(make(cell), 5);
+    const result = injectWorkload(five, contextAt());
+    const again = apply(five, result);
+    expect([templateOf(again), replicasOf(again)]).toEqual([templateOf(five), 5]);
+    expect(result.warnings.join()).not.toContain("another value");
+  });
+
   test("leaves a stopped group, and a larger number that somebody has chosen", () => {
     expect([0, 7].map((pods) => replicasOf(sized(settled(byOneCommand(cell), pods), 5)))).toEqual([0, 7]);
   });
