@@ -39,23 +39,35 @@ test("ten roll-outs leave at most four claims, and a larger original enlarges th
   });
 });
 
-test("a Deployment that is created again from its plain file gets the newest data back", LIMIT, async ({ k8s, space }) => {
-  const plain = new PlainOnClaim(k8s, space);
-  const yaml = await plain.start();
-  await plain.adopt();
-  await plain.keepsWritesOver(async () => {
-    await plain.kubectl("delete", "deployment", "cache", "--cascade=foreground");
-    await space.apply({ yaml });
-    const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
-    await follow(ADVICE.returnToNewerData(workloadIn(space.namespace), "cache"), message);
-    await plain.untilGroup();
-  });
+test(
+  "a Deployment that is created again from its plain file is refused, and gets the newest data back",
+  LIMIT,
+  async ({ k8s, space }) => {
+    const plain = new PlainOnClaim(k8s, space);
+    const yaml = await plain.start();
+    await plain.adopt();
+    await plain.keepsWritesOver(async () => {
+      await plain.kubectl("delete", "deployment", "cache", "--cascade=foreground");
+      expect(await space.apply({ yaml }).catch(messageOf)).toMatch(
+        /outdated data: the PVC cache-1-redis-ha .* add these annotations to the Deployment: redis-ha.io\/cluster=cache/,
+      );
+      // Only a creation is refused, so a Deployment can still be changed to use the outdated volume.
+      const withoutVolume = JSON.parse(yaml).items.at(-1);
+      withoutVolume.spec.replicas = 0;
+      withoutVolume.spec.template.spec = { containers: [{ name: "redis", image: "docker.io/library/redis:7" }] };
+      await space.apply({ yaml: JSON.stringify(withoutVolume) });
+      await space.apply({ yaml });
+      const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
+      await follow(ADVICE.returnToNewerData(workloadIn(space.namespace), "cache"), message);
+      await plain.untilGroup();
+    });
 
-  // After the way back, the sibling is the older claim.
-  expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");
-  await plain.untilPlain();
-  await plain.keepsWritesOver(() => plain.adopt());
-});
+    // After the way back, the sibling is the older claim.
+    expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");
+    await plain.untilPlain();
+    await plain.keepsWritesOver(() => plain.adopt());
+  },
+);
 
 test.for([ANNOTATION.emptyDir, ANNOTATION.adoption])(
   "under a quota the old pod serves, and the command with %s works",
@@ -67,7 +79,7 @@ test.for([ANNOTATION.emptyDir, ANNOTATION.adoption])(
     await plain.kubectl("wait", "quota/claims", "--for=jsonpath={.status.used.persistentvolumeclaims}=1");
     await plain.losesNothingIn(async () => {
       expect(await plain.change("annotate", GROUP, THREE)).toBe("");
-      const { message } = await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ClaimUnavailable, PATIENTLY);
+      const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
       expect(message).toContain("exceeded quota");
       expect(await space.client.command(plain.target, "SET", "k", "v")).toBe("OK");
       if (key === ANNOTATION.emptyDir) await follow(ADVICE.doWithoutClaims(workloadIn(space.namespace), "data"), message);
