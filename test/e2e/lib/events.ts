@@ -1,6 +1,8 @@
 /** Reads the Events of an object. redis-ha acts first and writes the Event afterwards, so a test must wait for it. */
 import { PATH } from "../../../kube/paths.ts";
-import type { CoreEvent } from "../../../kube/types.ts";
+import { withLabels } from "../../../kube/selector.ts";
+import type { CoreEvent, Service } from "../../../kube/types.ts";
+import { LABEL } from "../../../model/names.ts";
 import type { Reason } from "../../../model/reasons.ts";
 import type { K8s } from "../../../scripts/driver/k8s.ts";
 import { waitUntil } from "../../../scripts/driver/wait.ts";
@@ -50,8 +52,12 @@ export async function eventsSoFar(k8s: K8s, namespace: string, kind: string, nam
   const { items } = await k8s.kube.list<CoreEvent>(PATH.events(namespace), {
     query: { fieldSelector: kind === "group" ? "source=redis-ha" : `involvedObject.kind=${kind},involvedObject.name=${name}` },
   });
+  // An adoption makes the user's own Service the master Service, whatever its name is.
+  const query = withLabels({ [LABEL.cluster]: name });
+  const services = kind === "group" ? (await k8s.kube.list<Service>(PATH.services(namespace), { query })).items : [];
+  const names = [name, `${name}-master`, ...services.map(({ metadata }) => metadata?.name)];
   return items
-    .filter(({ involvedObject }) => [name, `${name}-master`].includes(involvedObject.name ?? ""))
+    .filter(({ involvedObject }) => names.includes(involvedObject.name ?? ""))
     .toSorted((one, other) => timeOf(one) - timeOf(other))
     .map((event) => ({
       reason: event.reason ?? "",
