@@ -38,7 +38,6 @@ const CI_ON_CLUSTER = [
   "admission",
   "adoption-memory",
   "archive",
-  "archive-one-pod",
   "bystanders",
   "crash",
   "crash-way-back",
@@ -54,9 +53,6 @@ const CI_ON_CLUSTER = [
   "restart-empty",
   "rights",
   "slow-copies",
-  "slow-stop",
-  "team",
-  "twins",
 ];
 
 /** The smaller sizes need only this server image. Each other image would take most of a minute to make. */
@@ -133,7 +129,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     what: "a new clone with npm 9 and npm 10",
     limitMinutes: 15,
     needs: ["debian"],
-    from: { ci: vitest("npm", "verbose"), all: inFull("npm") },
+    from: { all: inFull("npm") },
   },
   monitoring: {
     what: "the alert rules, with promtool",

@@ -19,7 +19,7 @@ const ON_CLAIM: Cell = { ...IN_MEMORY, storage: "claim" };
 const PARALLEL: Cell = { kind: "StatefulSet", strategy: "Parallel", pods: 1, storage: "claim templates" };
 const ORDERED: Cell = { ...PARALLEL, strategy: "default" };
 
-/** A run with few images, such as that of CI, has one workload for each test. Otherwise Redis 7 also gets the others. */
+/** A run with few images has one workload for each test. Otherwise Redis 7 also gets the others. */
 const hasMoreWorkloads = (image: string): boolean =>
   image.endsWith("/redis:7") && (env.REDIS_HA_E2E_IMAGES === undefined || env.REDIS_HA_SIZED_IMAGES !== undefined);
 

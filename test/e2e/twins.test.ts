@@ -14,7 +14,7 @@ interface Row extends SetUp {
   readonly needsVolume?: true;
   /** absent: both kinds */
   readonly only?: Kind;
-  /** the kind of workload with which CI runs the row */
+  /** the kind of workload with which the row runs without --all */
   readonly inCi?: Kind;
 }
 

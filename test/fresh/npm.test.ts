@@ -6,14 +6,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { VERSION } from "../../cli/version.ts";
 import { PROJECT } from "../../scripts/cluster/paths.ts";
 import { run } from "../../scripts/cluster/process.ts";
-import { forChosen, isFullRun } from "../full-run.ts";
 import { usersEnv } from "../users-env.ts";
 
-forChosen(
-  test,
-  ["9.2.0", "10.8.2"],
-  (version) => version === "9.2.0" || isFullRun(),
-)("with npm %s, a script runs in the project's own Node and builds the program", async (version) => {
+test.for(["9.2.0", "10.8.2"])("with npm %s, a script runs in the project's own Node and builds the program", async (version) => {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "redis-ha-npm-")));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [tools, clone] = [join(folder, "tools"), join(folder, "clone")];
