@@ -79,7 +79,7 @@ test.for([ANNOTATION.emptyDir, ANNOTATION.adoption])(
     await plain.kubectl("wait", "quota/claims", "--for=jsonpath={.status.used.persistentvolumeclaims}=1");
     await plain.losesNothingIn(async () => {
       expect(await plain.change("annotate", GROUP, THREE)).toBe("");
-      const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
+      const { message } = await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ClaimUnavailable, PATIENTLY);
       expect(message).toContain("exceeded quota");
       expect(await space.client.command(plain.target, "SET", "k", "v")).toBe("OK");
       if (key === ANNOTATION.emptyDir) await follow(ADVICE.doWithoutClaims(workloadIn(space.namespace), "data"), message);
