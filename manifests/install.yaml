@@ -1089,9 +1089,21 @@ webhooks:
         operations:
           - DELETE
         scope: Namespaced
+      - apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - deployments
+        operations:
+          - CREATE
+          - UPDATE
+        scope: Namespaced
     matchConditions:
       - name: changes-the-number
-        expression: request.operation == 'DELETE' || object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)
+        expression: request.kind.kind != 'Scale' || object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)
+      - name: gives-a-plain-redis-a-volume
+        expression: request.kind.kind != 'Deployment' || [object, oldObject].all(one, one == null || !one.metadata.?annotations[?'redis-ha.io/cluster'].hasValue() && !one.spec.template.?metadata.?annotations[?'redis-ha.io/cluster'].hasValue() && !one.spec.template.?metadata.?labels[?'redis-ha.io/cluster'].hasValue()) && has(object.spec.template.spec.volumes) && object.spec.template.spec.volumes.size() <= 100 && (oldObject == null || object.spec.template.spec.volumes != oldObject.spec.template.spec.?volumes.orValue([])) && object.spec.template.spec.volumes.exists(one, has(one.persistentVolumeClaim) || has(one.hostPath) || has(one.nfs)) && object.spec.template.spec.containers.size() <= 100 && object.spec.template.spec.containers.exists(one, (one.name + one.?image.orValue('')).matches('redis|valkey'))
       - name: a-controller-deletes-a-master
         expression: request.operation != 'DELETE' || request.userInfo.username in ['system:serviceaccount:kube-system:replicaset-controller', 'system:serviceaccount:kube-system:statefulset-controller', 'system:kube-controller-manager'] && oldObject.metadata.?labels[?'redis-ha.io/role'].orValue('') == 'master'
     namespaceSelector:
@@ -1183,83 +1195,6 @@ spec:
   policyName: redis-ha
   validationActions:
     - Deny
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: redis-ha-outdated-volume
-  labels:
-    app.kubernetes.io/name: redis-ha
-    app.kubernetes.io/component: webhook
-spec:
-  failurePolicy: Ignore
-  paramKind:
-    apiVersion: v1
-    kind: PersistentVolumeClaim
-  matchConstraints:
-    matchPolicy: Equivalent
-    namespaceSelector:
-      matchExpressions:
-        - key: kubernetes.io/metadata.name
-          operator: NotIn
-          values:
-            - kube-system
-            - kube-node-lease
-            - redis-ha-system
-        - key: redis-ha.io/injection
-          operator: NotIn
-          values:
-            - disabled
-    resourceRules:
-      - apiGroups:
-          - apps
-        apiVersions:
-          - v1
-        resources:
-          - deployments
-        operations:
-          - CREATE
-        scope: Namespaced
-  matchConditions:
-    - name: has-volumes
-      expression: has(object.spec.template.spec.volumes)
-    - name: is-in-no-group
-      expression: "!object.spec.template.?metadata.?annotations[?'redis-ha.io/cluster'].hasValue() && !object.spec.template.?metadata.?labels[?'redis-ha.io/cluster'].hasValue()"
-  variables:
-    - name: record
-      expression: params.metadata.?annotations[?'redis-ha.io/pool'].orValue('')
-    - name: current
-      expression: variables.record.split(']')[0]
-    - name: original
-      expression: params.metadata.name.substring(0, params.metadata.name.size() - params.metadata.name.find('-[0-9]+-redis-ha$').size())
-    - name: isNewer
-      expression: '!has(params.metadata.deletionTimestamp) && variables.record.contains(''"annotations":"'') && variables.current.contains(''"'' + params.metadata.name + ''"'') && !variables.current.contains(''"'' + variables.original + ''"'')'
-    - name: hasSameName
-      expression: variables.record.contains('"deployment":"' + object.metadata.name + '"')
-    - name: usesOriginal
-      expression: "object.spec.template.spec.volumes.exists(volume, has(volume.persistentVolumeClaim) ? volume.persistentVolumeClaim.claimName == variables.original && (variables.hasSameName || object.spec.template.spec.containers.exists(one, one.?image.orValue('').matches('redis|valkey'))) : variables.hasSameName && (has(volume.hostPath) || has(volume.nfs)) && variables.original.endsWith('.' + volume.name + '.inline'))"
-  validations:
-    - expression: "!(variables.isNewer && variables.usesOriginal)"
-      reason: Forbidden
-      message: This Deployment would start on a volume that its former group of redis-ha has left behind. A PVC of that group has newer data.
-      messageExpression: '''Deployment '' + object.metadata.name + '' has no annotation of redis-ha, and would start on a volume with outdated data: the PVC '' + params.metadata.name + '' of its former group has newer data. To go on with that data, add these annotations to the Deployment: '' + variables.record.split(''"annotations":"'')[1].split(''"'')[0] + '' ; to give it up: kubectl -n '' + request.namespace + '' delete pvc '' + variables.current.split(''['')[1].replace(''"'', '''').replace('','', '' '')'
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata:
-  name: redis-ha-outdated-volume
-  labels:
-    app.kubernetes.io/name: redis-ha
-    app.kubernetes.io/component: webhook
-spec:
-  policyName: redis-ha-outdated-volume
-  validationActions:
-    - Deny
-  paramRef:
-    parameterNotFoundAction: Allow
-    selector:
-      matchLabels:
-        app.kubernetes.io/managed-by: redis-ha
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -1561,9 +1496,9 @@ spec:
     - expression: request.resource.resource != 'networkpolicies' || 'redis-ha.io/cluster' in object.spec.?podSelector.?matchLabels.orValue({}) || object.spec.?podSelector.?matchExpressions.orValue([]).size() <= 64 && object.spec.?podSelector.?matchExpressions.orValue([]).exists(one, one.key == 'redis-ha.io/cluster' && one.operator == 'Exists') || object.metadata.name.endsWith('-redis-ha-plain') && object.spec.?podSelector.?matchLabels.orValue({}).size() > 0 && object.spec.?ingress.orValue([]).all(rule, has(rule.ports) && has(rule.from) && rule.from.all(peer, peer.?podSelector.?matchLabels[?'redis-ha.io/cluster'].hasValue() && !has(peer.namespaceSelector) || peer.?podSelector.?matchLabels[?'app.kubernetes.io/name'].orValue('') == 'redis-ha')) && authorizer.group('networking.k8s.io').resource('networkpolicies').check('patch').allowed()
       reason: Forbidden
       message: A NetworkPolicy of redis-ha can select only pods of groups.
-    - expression: request.resource.resource != 'deployments' || request.subResource != 'scale' || dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 && dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
+    - expression: request.resource.resource != 'deployments' || request.subResource != 'scale' || (dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 || dyn(oldObject).spec.?replicas.orValue(0) == 2 && dyn(object).spec.?replicas.orValue(0) == 1) && dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
       reason: Forbidden
-      message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, in a namespace that the webhook checks.
+      message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, or from two back to one, in a namespace that the webhook checks.
     - expression: request.resource.resource != 'deployments' || request.subResource != 'status' || dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled' && [dyn(object).status, dyn(oldObject).status].all(status, status.all(field, field == 'conditions' || field in dyn(object).status && field in dyn(oldObject).status && dyn(object).status[field] == dyn(oldObject).status[field])) && dyn(object).status.conditions.size() <= 16 && dyn(object).status.conditions.map(one, one.type) == dyn(oldObject).status.conditions.map(one, one.type) && dyn(object).status.conditions.all(one, dyn(oldObject).status.conditions.exists(old, one == old || one.type == 'Progressing' && timestamp(one.lastUpdateTime) > timestamp(old.lastUpdateTime) && one.size() == old.size() && one.all(field, field == 'lastUpdateTime' || field in old && one[field] == old[field])))
       reason: Forbidden
       message: In the status of a Deployment, the handlers of redis-ha can only move the time of its last progress forward.

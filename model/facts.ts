@@ -464,6 +464,8 @@ export interface PoolFact {
   readonly current: readonly string[];
   /** a pod without redis-ha has the original claim */
   readonly hasPlainPod: boolean;
+  /** if no pod has the original: the nodes on which a new pod could mount it, or "anywhere" */
+  readonly idle?: readonly string[] | "anywhere" | undefined;
   /** the original, if it was deleted and created again, and has not followed a master since */
   readonly replaced?: ClaimFact;
 }

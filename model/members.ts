@@ -298,3 +298,7 @@ export function lastMasterOf({ masterService }: Pick<GroupFacts, "masterService"
   const record = masterService?.record;
   return record === undefined || isClaim(record) ? undefined : record;
 }
+
+/** Whether a server is a replica whose link has not been up since its start, or since it was the master. */
+export const hasNeverReplicated = ({ linkDownMs }: Pick<RedisUp, "linkDownMs">): boolean =>
+  linkDownMs === Number.MAX_SAFE_INTEGER;

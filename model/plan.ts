@@ -326,12 +326,20 @@ export type DisconnectAction = {
   readonly isFirst: boolean;
 } & ({ readonly kind: "disconnect-all" } | { readonly kind: "disconnect-writers"; readonly withScripts: boolean });
 
-/** Evicts a pod from a crowded node or zone, and records that on the master Service. */
+/** Evicts a pod so that its replacement runs elsewhere, and records that on the master Service. */
 export interface EvictAction {
   readonly kind: "evict";
   readonly pod: PodFact;
   readonly record: MoveRecord;
   readonly message: string;
+}
+
+/** Gives a Deployment of one pod a second one, or takes it back, and records that on the master Service. */
+export interface ScaleForMoveAction {
+  readonly kind: "scale-for-move";
+  readonly name: string;
+  readonly replicas: 1 | 2;
+  readonly record: MoveRecord;
 }
 
 /** Updates the record of evictions on the master Service. */
@@ -438,6 +446,7 @@ export type Action =
   | ReturnServiceAction
   | EvictAction
   | RecordMovesAction
+  | ScaleForMoveAction
   | RecordClaimsAction
   | RecordLossAction
   | GrowAction

@@ -85,6 +85,8 @@ export const REASON = {
   ClaimAssigned: "ClaimAssigned",
   ClaimEnlarged: "ClaimEnlarged",
   ClaimUnavailable: "ClaimUnavailable",
+  ReturningToClaim: "ReturningToClaim",
+  ClaimOutdated: "ClaimOutdated",
   // archive and restore
   ArchiveRecording: "ArchiveRecording",
   ArchiveNoReplica: "ArchiveNoReplica",
@@ -301,6 +303,7 @@ export const WARNING: ReadonlySet<Reason> = new Set<Reason>([
   REASON.ForeignServerConverted,
   REASON.ArgoCdOutOfSync,
   REASON.ClaimUnavailable,
+  REASON.ClaimOutdated,
   REASON.QuorumLost,
   REASON.AtRisk,
   REASON.ActFailed,

@@ -5,6 +5,7 @@ import { disownOverridden } from "./field-managers.ts";
 import { asObject, asString, at, type JsonObject } from "./json.ts";
 import { isPodDeletion, whyPodStays } from "./keep-last-pod.ts";
 import { keepSelector } from "./keep-selector.ts";
+import { outdatedVolumeErrors } from "./outdated-volume.ts";
 import { type InjectResult, injectPod } from "./pod/pod.ts";
 import { mayShareVolume, originalClaimOf } from "./pod/pool.ts";
 import type { InjectContext } from "./pod/view.ts";
@@ -86,6 +87,8 @@ function decide(request: ReviewRequest, context: InjectContext): InjectResult | 
   if (context.namespace === "") return { problem: `redis-ha: the request to ${operation} a ${kind.kind} has no namespace` };
   const before = sizeProblem(oldObject, kind.kind) === undefined ? oldObject : undefined;
   if (isService) return keepSelector(object, before, HANDLERS.test(request.userInfo?.username ?? ""));
+  const errors = outdatedVolumeErrors(request, context.pools ?? []);
+  if (errors.length > 0) return { operations: [], warnings: [], errors, auditAnnotations: {} };
   return isPod ? injectPod(object, context) : injectWorkload(object, { ...context, oldObject: before });
 }
 

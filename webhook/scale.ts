@@ -29,7 +29,8 @@ export function scaledResource({ resource, subResource, operation }: ReviewReque
 
 const NOTHING: InjectResult = { operations: [], warnings: [], errors: [], auditAnnotations: {} };
 const UNCHECKED = `redis-ha could not read the workload, so it checked nothing. Its webhook needs the role ${SCALE_ROLE} here`;
-const NOT_ASKED = "the handlers of redis-ha can scale only an annotated Deployment, to the number that it waits for";
+const NOT_ASKED =
+  "the handlers of redis-ha can scale only an annotated Deployment, to the number that it waits for, or for a move to its PVC";
 export const HANDLERS = new RegExp(`^system:serviceaccount:[^:]+:(${HANDLERS_ACCOUNT}$|${handlersName(undefined)}-)`);
 
 /** @param stored the Deployment or StatefulSet; undefined if it could not be read */
@@ -38,7 +39,11 @@ export function checkScale(request: ReviewRequest, stored: JsonObject | undefine
   const replicas = asNumber(at(scale, "spec", "replicas")) ?? 0;
   const workload = readWorkload(stored);
   // An admission policy cannot check this, because it does not see the workload.
-  if (HANDLERS.test(userInfo?.username ?? "") && replicas !== pendingReplicas(workload.progress))
+  const isByHandlers = HANDLERS.test(userInfo?.username ?? "");
+  // A second pod brings the only server back to the PVC in the manifest (handlers/decide/placement/original.ts).
+  const isForMove =
+    context.pool?.claims.has(context.pool.original) === true && workload.replicas + replicas === 3 && replicas > 0;
+  if (isByHandlers && !isForMove && replicas !== pendingReplicas(workload.progress))
     return { ...NOTHING, errors: [stored === undefined ? UNCHECKED : NOT_ASKED] };
   if (stored === undefined) return { ...NOTHING, warnings: [UNCHECKED] };
   if (!workload.template.optsIn) return { ...NOTHING, skipped: "not-annotated" };

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { watchCertificates } from "../../certs/directory.ts";
 import { type CertificateKeeper, keepCertificates, type ServingPair } from "../../certs/keeper.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
-import { readPool, withClasses } from "../../handlers/observe/lookups/pool.ts";
+import { readPool, readPools, withClasses } from "../../handlers/observe/lookups/pool.ts";
 import type { GroupView } from "../../handlers/observe/source.ts";
 import { createNews } from "../../handlers/page/server/news.ts";
 import type { ServingPod } from "../../handlers/page/wire.ts";
@@ -158,6 +158,7 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
         timeoutMs: READ_WORKLOAD_MS,
       }),
     readService: (inNamespace, name) => kube.get(PATH.services(inNamespace, name), { timeoutMs: READ_WORKLOAD_MS }),
+    readPools: (inNamespace) => readPools(kube, inNamespace, { timeoutMs: READ_WORKLOAD_MS }),
     readPool: (inNamespace, original) =>
       readPool(kube, inNamespace, original, { timeoutMs: READ_WORKLOAD_MS })
         .then((pool) => withClasses(kube, pool, { timeoutMs: READ_WORKLOAD_MS }))

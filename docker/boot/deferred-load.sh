@@ -31,6 +31,8 @@ may_defer_load() {
   # A server that fails at its start leaves the files hidden. That must not happen in each turn of a crash loop.
   [ -n "$HA_CLI" ] && [ "$last_start_failed" = no ] && [ "$aof_ends" = no ] || return 1
   [ "$newest" = aof ] || [ "$newest" = rdb ] || return 1
+  # Files that were put back are kept, which needs their names.
+  [ "$origin" != copied ] || return 1
   # The server moves the append-only file of Redis 6.2 into a folder as it starts.
   [ "$major" -lt 7 ] || [ ! -e "$dir/$aof" ] || return 1
   is_slow_to_load

@@ -59,7 +59,6 @@ link_data_files() {
   links_of_aof=$1
   if has_manifest; then
     links_of_aof=$1/${aof_dir##*/}
-    # A link would change the manifest's ctime, by which origin.sh recognizes a copy.
     mkdir "$links_of_aof" && cp -p "$aof_dir/$aof.manifest" "$links_of_aof/" || return 1
   fi
   aof_files | while IFS= read -r name; do link_or_copy "$name" "$links_of_aof" || exit 1; done
@@ -80,6 +79,21 @@ note_end_as_master() {
   : >"$ENDED_AS_MASTER"
   rm -rf "$(masters_files)"
   with_progress "keeping the data files of the former master" 0 link_masters_files
+}
+
+# Treats files like those of a former master if somebody has put them here, or if that is unclear and the group has no master.
+# Call it after note_origin and choose_master.
+keep_files_in_doubt() {
+  case $master_port:$origin_fields in
+  *:origin=copied*) : >"$ENDED_AS_MASTER" ;;
+  *: | *' stopped='*) return 0 ;;
+  # Between two pods, any other server can have written to the volume.
+  "$HA_PLACEHOLDER_PORT":origin=saved*) [ ! -e "$conf" ] || return 0 ;;
+  "$HA_PLACEHOLDER_PORT":*) ;;
+  *) return 0 ;;
+  esac
+  : >"$WAS_MASTER"
+  with_progress "keeping the data files, which may be a backup" 0 link_masters_files
 }
 
 track_files_as_master() {
@@ -116,7 +130,7 @@ track_files_as_replica() {
   as_server rm -rf "$(kept_files)"
   as_server mv "$(masters_files)" "$(kept_files)" && as_server touch "$(kept_files)" || return 0
   rm -f "$NOT_KEPT"
-  log "this server was replaced as the master, so its data files are kept in $(kept_files) for seven days at most"
+  log "the former data files may have keys that the master lacks, so they are kept in $(kept_files) for seven days at most"
 }
 
 note_lack_of_room() {

@@ -1,21 +1,13 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2154,SC2034 # shared with data.sh and server.sh
-# Finds out whether a server has saved the data files in this place, or somebody has copied them here. A backup can have the
-# same content as the files of a replica that was behind. But a server creates a file just before it writes the time into
-# the header, and no tool can set the time of a file's creation (docs/design/data.md, "Data that was put back").
+# shellcheck disable=SC2154,SC2034 # shared with data.sh, stop-note.sh and server.sh
+# Finds out whether the data files are the server's own, or somebody has put them here. The note of the last stop says that.
+# A crash leaves none, and then only the file's creation time is a sign (docs/design/data.md, "Data that was put back").
 
 # The time in a header is rounded down to a second, and that of a full sync is from the master's clock.
 SAME_MOMENT_MS=2000
-# A server writes the header within this time after it has created the file.
-HEADER_WRITTEN_MS=1000
-# The longest time that a server needs to write a manifest, or a tool to copy a small file.
-SMALL_FILE_MS=5000
-# The longest time that a server needs to save a small dataset.
-SMALL_SAVE_MS=60000
-SLOW_BYTES_PER_MS=1000
 
-# A server that waits for a master saves its data again, which then looks like the group's own. So the first start leaves
-# its finding in this file. With another suffix, the entrypoint of Redis 8 would not correct the folder's owner.
+# A server that waits for a master saves its data again, which is then its own. So the first start leaves its finding in
+# this file. With another suffix, the entrypoint of Redis 8 would not correct the folder's owner.
 origin_note() { line "$dir/temp-redis-ha-origin.rdb"; }
 
 has_claims() { [ -n "${REDIS_HA_CLAIM_PATHS:-}" ]; }
@@ -23,60 +15,34 @@ has_claims() { [ -n "${REDIS_HA_CLAIM_PATHS:-}" ]; }
 # inode_changed PATH: prints its ctime in ms since 1970, or 0.
 inode_changed() { echo $(($(stat -Lc %Z "$1" 2>/dev/null || echo 0) * 1000)); }
 
-# created_at FILE: prints the time in ms since 1970, or 0 if the file system does not store it.
-created_at() { "$HA_BIN/guard" created "$1" || echo 0; }
+# was_moved PATH: true if its ctime is well after its last write. `mv` leaves no other trace, but a new owner leaves the same.
+was_moved() { [ $(($(inode_changed "$1") - $(stat -Lc %Y "$1") * 1000)) -gt $SAME_MOMENT_MS ]; }
 
-# file_origin FILE: sets `origin` to a word of FileOrigin (model/servers/boot-report.ts), and `placed_at` to when the file
-# came here. The file must be one that a server writes only once.
-file_origin() {
+# guess_origin FILE NAME: prints `WORD:PLACED_AT`, with a word of FileOrigin (model/servers/boot-report.ts). A server creates a
+# file just before it writes the time into the header, and no tool can set the time of a creation.
+guess_origin() {
   examine "$1"
-  created=$(created_at "$1")
-  placed_at=$((created > changed ? created : changed))
-  header_at=$((began_s * 1000 + volume_clock_lead))
+  created=$(created_at "$1") header_at=$((began_s * 1000 + volume_clock_lead))
   if [ $((created - changed)) -gt $SAME_MOMENT_MS ]; then
-    origin=copied
-  elif [ "$began_s" = 0 ]; then
-    origin=unknown
-  elif [ "$created" = 0 ]; then
-    longest_save=$((SMALL_SAVE_MS + $(bytes_of "$1") / SLOW_BYTES_PER_MS))
-    if [ $((changed - header_at)) -gt $longest_save ]; then origin=copied; else origin=unknown; fi
+    word=copied
+  elif [ "$began_s" = 0 ] || [ "$created" = 0 ]; then
+    word=unknown
   elif [ $((created - header_at)) -gt $SAME_MOMENT_MS ]; then
-    origin=copied
-  elif [ $((header_at - created)) -gt $HEADER_WRITTEN_MS ]; then
-    origin=received
+    word=copied
+  elif [ "$1" = "$rdb" ] && [ $((header_at - created)) -gt $((SAME_MOMENT_MS / 2)) ]; then
+    word=received
+  elif was_moved "$2"; then
+    word=unknown
   else
-    origin=saved
+    word=saved
   fi
+  # The last change of an append-only file in one piece may be an append.
+  [ "$1" != "$dir/$aof" ] || changed=0
+  line "$word:$((created > changed ? created : changed))"
 }
 
-# Like file_origin, for the files of examine_aof. They are the server's own again once it has appended to them.
-aof_parts_origin() {
-  file_origin "$(line "$aof_parts" | head -n 1)"
-  # The last change of a single file may be an append.
-  if ! has_manifest; then placed_at=$created; fi
-  if [ "$origin" = received ]; then origin=saved; fi
-  if has_manifest; then manifest_origin; fi
-  [ "$origin" = copied ] || return 0
-  last_part=$(line "$aof_parts" | tail -n 1)
-  created=$(created_at "$last_part")
-  copy_began=$((created > placed_at ? created : placed_at))
-  longest_copy=$((SMALL_FILE_MS + $(bytes_of "$last_part") / SLOW_BYTES_PER_MS))
-  if [ $((aof_time - copy_began)) -gt $longest_copy ]; then origin=unknown; fi
-}
-
-# Notices a copy over existing files, which keep their creation times. A server never changes a manifest, but replaces it.
-manifest_origin() {
-  manifest=$aof_dir/$aof.manifest
-  created=$(created_at "$manifest") touched=$(inode_changed "$manifest") changed=$(file_times "$manifest")
-  changed=${changed%:*}
-  # A change of all owners, as for fsGroup, touches the data folder too.
-  last_known_change=$((folder_changed > changed ? folder_changed : changed))
-  if [ "$created" != 0 ] && [ $((changed - created)) -gt $SMALL_FILE_MS ]; then
-    origin=copied placed_at=$changed
-  elif [ $((touched - last_known_change)) -gt $SAME_MOMENT_MS ] && [ "$touched" -gt "$aof_time" ]; then
-    origin=copied placed_at=$touched
-  fi
-}
+# origin_of VERDICT FILE NAME: FILE is written only once. NAME is what a person would move back.
+origin_of() { if [ -n "$1" ]; then line "$1:$(inode_changed "$dir")"; else guess_origin "$2" "$3"; fi; }
 
 # Sets `rdb_origin` and `aof_origin` to `WORD:PLACED_AT`. Call it after examine_aof.
 find_origins() {
@@ -85,11 +51,13 @@ find_origins() {
   # A file server has its own clock. check_data_folder has just changed the folder.
   volume_clock_lead=$(($(inode_changed "$dir") - $(now) * 1000))
   [ $volume_clock_lead -gt 0 ] || volume_clock_lead=0
-  [ ! -s "$rdb" ] || rdb_origin=$(file_origin "$rdb" && line "$origin:$placed_at") || exit 1
-  [ "$in_aof" != data ] || aof_origin=$(aof_parts_origin && line "$origin:$placed_at") || exit 1
-  read_stop_note
-  if [ "${rdb_origin%:*}" != copied ] && [ -s "$rdb" ] && went_back rdb "$rdb_at_stop"; then rdb_origin=copied:$folder_changed; fi
-  if [ "${aof_origin%:*}" != copied ] && [ "$in_aof" = data ] && went_back aof "$aof_at_stop"; then aof_origin=copied:$folder_changed; fi
+  if has_manifest; then aof_name=$aof_dir; else aof_name=$dir/$aof; fi
+  [ ! -s "$rdb" ] || rdb_origin=$(origin_of "$rdb_verdict" "$rdb" "$rdb") || exit 1
+  [ "$in_aof" != data ] || aof_origin=$(origin_of "$aof_verdict" "$(line "$aof_parts" | head -n 1)" "$aof_name") || exit 1
+  # A move to another volume may have given the same files new times.
+  if [ "$aof_verdict" = saved ] && ! was_written_in_stop aof "${REDIS_HA_GRACE_S:-30}" && [ "$aof_time" -ge $(((aof_at_stop + 1) * 1000)) ]; then
+    aof_time=${aof_at_stop}000
+  fi
 }
 
 # A backup is older than the file of the other kind that lies beside it. A plain Redis loads it all the same.
@@ -101,37 +69,37 @@ prefer_copied_files() {
   esac
 }
 
-# True if the server will load a copied append-only file whose times may be those of the copy, or of an earlier copy. Its
-# commands have no time, but its base was last written just after the time in its header, unless a copy has changed that.
-has_times_of_copy() (
-  [ "$newest ${aof_origin%:*}" = "aof copied" ] || return 1
-  base=$(line "$aof_parts" | head -n 1)
-  file_origin "$base"
-  if [ $((created - header_at)) -gt $SAME_MOMENT_MS ] && [ "$changed" -ge "$created" ]; then return 0; fi
-  [ $((changed - header_at)) -gt $((SAME_MOMENT_MS + $(bytes_of "$base") / SLOW_BYTES_PER_MS)) ]
-)
-
-# Sets `data_origin` to `WORD:PLACED_AT:WRITTEN_AT` of the data that the server will load. It is empty if there is none.
-# Sets `copy_times` to a field of the boot report if has_times_of_copy is true, and `final_field` if the data has the last
-# write of a master (stop-note.sh).
-note_origin() {
-  data_origin='' copy_times='' final_field=''
-  has_claims || return 0
-  case $newest in
-  rdb) data_origin=$rdb_origin:$rdb_time ;;
-  aof) data_origin=$aof_origin:$aof_time ;;
-  *) forget_origin && return 0 ;;
-  esac
-  case $data_origin in
-  saved:* | unknown:*)
-    data_origin=$(grep -sExm 1 '[a-z]+:[0-9]+:[0-9]+' "$(origin_note)" || line "$data_origin")
-    copy_times=$(grep -sxm 1 copy-times=yes "$(origin_note)")
-    ;;
-  *) if has_times_of_copy; then copy_times=copy-times=yes; fi ;;
-  esac
-  case ${data_origin%%:*}:$stop_position in copied:* | *: | *:-) ;; *) final_field=final=$stop_position ;; esac
-  # Only the watcher removes the note, and it needs redis-cli. A full disk must not stop the start.
-  [ -z "$HA_CLI" ] || (umask "$mask" && printf '%s\n' "$data_origin" "$copy_times" >"$(origin_note)") 2>/dev/null || true
+# is_first_finding_valid ORIGIN: true unless files were put here after the first start without a master.
+is_first_finding_valid() {
+  case ${1%%:*} in saved | unknown) return 0 ;; esac
+  placed_at=${1#*:}
+  [ "${placed_at%:*}" -lt "$(inode_changed "$(origin_note)")" ]
 }
 
-forget_origin() { ! has_claims || rm -f "$(origin_note)" "$(stop_note)" 2>/dev/null || true; }
+# Sets `origin_fields` to the fields `origin`, `stopped` and `final` of the boot report, and `origin` to the word of FileOrigin.
+# Both are empty if the server will load no data.
+note_origin() {
+  origin_fields='' origin=''
+  has_claims || return 0
+  # The server is about to change the files that the note describes.
+  rm -f "$(stop_note)" 2>/dev/null
+  case $newest in
+  rdb) origin=$rdb_origin:$rdb_time ;;
+  aof) origin=$aof_origin:$aof_time ;;
+  *) forget_origin && return 0 ;;
+  esac
+  origin_fields=$origin
+  case ${origin%%:*}:$stop_position in
+  copied:* | *:) ;;
+  *:-) origin_fields="$origin stopped=${stopped_at}000" ;;
+  *) origin_fields="$origin stopped=${stopped_at}000 final=$stop_position" ;;
+  esac
+  if is_first_finding_valid "$origin"; then
+    origin_fields=$(grep -sExm 1 '[a-z]+:[0-9]+:[0-9]+( [a-z]+=[0-9a-f:]+)*' "$(origin_note)" || line "$origin_fields")
+  fi
+  # Only the watcher removes the note, and it needs redis-cli. A full disk must not stop the start.
+  [ -z "$HA_CLI" ] || (umask "$mask" && line "$origin_fields" >"$(origin_note)") 2>/dev/null || true
+  origin=${origin_fields%%:*} origin_fields=origin=$origin_fields
+}
+
+forget_origin() { ! has_claims || rm -f "$(origin_note)" 2>/dev/null || true; }

@@ -134,9 +134,8 @@ refuse_settings
 check_reach
 data_files
 lock_data_folder
-# Before this start changes the folder.
-if has_claims; then folder_changed=$(inode_changed "$dir"); fi
 restore_deferred_files
+compare_with_stop_note
 check_data_folder
 check_separate_users
 check_default_user
@@ -150,7 +149,7 @@ handle_damaged_files
 choose_data
 choose_copy_handling
 note_origin
-report=$(boot_report)${data_origin:+ origin=$data_origin}${copy_times:+ $copy_times}${final_field:+ $final_field}
+report=$(boot_report)${origin_fields:+ $origin_fields}
 explain_overrides
 setting replica-serve-stale-data yes
 stale=$(yes_or_no "$value")
@@ -173,6 +172,7 @@ else
   choose_master
 fi
 log "$start_line"
+keep_files_in_doubt
 
 if [ "$master_port" = "$HA_PLACEHOLDER_PORT" ]; then
   ! placeholder_answers ||

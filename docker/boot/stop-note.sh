@@ -1,10 +1,21 @@
 # shellcheck shell=sh
 # shellcheck disable=SC2154,SC2034 # set by data.sh, and read by origin.sh and server.sh
-# The preStop hook leaves a note on the volume, which tells the next start two things (docs/design/data.md, "The note of a
-# stop"): whether an older file was put in the place of a data file meanwhile, and whether the files have the master's last write.
-# The note is one line: `STOPPED_AT RDB_TIME AOF_TIME REPLID:OFFSET`. The times are in seconds, and the last word may be `-`.
+# The preStop hook leaves a note on the volume. It tells the next start whether the data files are still those that this
+# server left, and whether they have the master's last write (docs/design/data.md, "The note of a stop"). Its lines:
+#
+#   STOPPED_AT RDB_TIME AOF_TIME FINAL       times in seconds, and the result of final_position or `-`
+#   rdb IDENTITY POSITION                    the present snapshot, and what the final save will have in its header
+#   aof IDENTITY BYTES                       absent if the append-only file is not the running server's
+
+# How many bytes at the end of each file make its identity. A snapshot ends with the checksum of its content.
+IDENTITY_BYTES=4096
+# How long after its hook a server that takes no more writes can still flush its append-only file.
+FLUSH_S=5
 
 stop_note() { line "$dir/.redis-ha-stop.rdb"; }
+
+# created_at FILE: prints the time in ms since 1970, or 0 if the file system does not store it.
+created_at() { "$HA_BIN/guard" created "$1" || echo 0; }
 
 # Prints when the snapshot or the append-only file was last written; 0 if there is none.
 last_written() {
@@ -13,10 +24,27 @@ last_written() {
   echo $((${times%:*} / 1000))
 }
 
+# The content would not do: a backup of the last SAVE has it too, and undoes the final save when it is moved back.
+rdb_identity() { line "$(stat -Lc %i:%h:%s:%Y "$rdb" 2>/dev/null):$(created_at "$rdb")"; }
+
+last_aof_bytes() { bytes_of "$(aof_files | tail -n 1)"; }
+
+# aof_identity BYTES: a checksum that stays the same while the last file grows beyond BYTES.
+aof_identity() {
+  last_part=$(aof_files | tail -n 1)
+  aof_files | while IFS= read -r name; do
+    if [ "$name" = "$last_part" ]; then bytes=$1; else bytes=$(bytes_of "$name"); fi
+    skipped=$((bytes > IDENTITY_BYTES ? bytes - IDENTITY_BYTES : 0))
+    echo "$bytes"
+    tail -c +$((skipped + 1)) "$name" 2>/dev/null | head -c $((bytes - skipped))
+  done | sha1sum | cut -c 1-40
+}
+
+own_field() { line "$info" | sed -n "s/^$1://p"; }
+
 # Prints `REPLID:OFFSET` if the master takes no more writes, and this server has them all. Use after final-save.sh.
 final_position() {
   info=$(own info | tr -d '\r')
-  own_field() { line "$info" | sed -n "s/^$1://p"; }
   if [ "$(own_field role)" = master ]; then
     [ "$(own_setting min-replicas-max-lag)" = 0 ] || return 1
   else
@@ -29,25 +57,84 @@ final_position() {
   line "$(own_field master_replid):$(own_field master_repl_offset)"
 }
 
-# leave_stop_note POSITION: a server that has had no master since its start leaves the note of the stop before.
+# Prints the `REPLID:OFFSET` that a save would have in its header now (rdb.c: rdbPopulateSaveInfo), or `none:0`.
+position_of_save() {
+  if [ "$(own_field role):$(own_field repl_backlog_active)" = master:1 ] || [ "$(own_field slave_repl_offset)" -gt 1 ] 2>/dev/null; then
+    line "$(own_field master_replid):$(own_field master_repl_offset)"
+  else
+    echo none:0
+  fi
+}
+
+# Prints the line `aof`, unless the sizes show that somebody has replaced the files beside the running server.
+aof_line() {
+  least=$(own_field aof_current_size)
+  all_bytes=$(aof_files | while IFS= read -r name; do bytes_of "$name"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
+  [ -n "$least" ] && [ "$all_bytes" -ge "$least" ] || return 0
+  [ "$all_bytes" -le "$(info_value persistence aof_current_size "$HA_LOCAL" "$HA_PORT")" ] || return 0
+  bytes=$(last_aof_bytes)
+  line "aof $(aof_identity "$bytes") $bytes"
+}
+
+# leave_stop_note FINAL: the hook's last step.
 leave_stop_note() {
-  [ ! -e "$(stop_note)" ] || return 0
   # A file server has its own clock. The time is read first, so that each later write is at least as new.
   as_server touch "$(stop_note)" || return 1
-  note="$(stat -c %Y "$(stop_note)") $(last_written rdb) $(last_written aof) ${1:--}"
+  info=$(own info | tr -d '\r')
+  version=$(own_field redis_version)
+  major=${version%%.*}
+  note=$(
+    line "$(stat -c %Y "$(stop_note)") $(last_written rdb) $(last_written aof) ${1:--}"
+    [ -n "$version" ] || exit 0
+    line "rdb $(rdb_identity) $(position_of_save)"
+    aof_line
+  )
   line "$note" | as_server tee "$(stop_note)" >/dev/null
 }
 
-# Sets `stopped_at`, `rdb_at_stop`, `aof_at_stop` and `stop_position`. Without a note they are empty.
-read_stop_note() {
-  # shellcheck disable=SC2046 # four words
-  set -- $(grep -sExm 1 '([0-9]{1,12} ){3}(-|[0-9a-f]{40}:[0-9]+)' "$(stop_note)")
-  stopped_at=${1:-} rdb_at_stop=${2:-} aof_at_stop=${3:-} stop_position=${4:-}
+# was_written_in_stop KIND SECONDS: true if that file was last written between the hook's end and SECONDS later.
+was_written_in_stop() {
+  written=$(last_written "$1")
+  [ "$written" -ge "$stopped_at" ] && [ "$written" -le $((stopped_at + $2)) ]
 }
 
-# went_back KIND TIME_AT_STOP: true if that file is neither the one of the stop, nor a later one. `mv` leaves no other trace.
-went_back() {
-  [ -n "$stopped_at" ] || return 1
-  written=$(last_written "$1")
-  [ "$written" -lt "$stopped_at" ] && [ "$written" != "$2" ]
+# is_final_save POSITION: true if the snapshot continues from there. Without a position, only its time can tell.
+is_final_save() {
+  saved=$(snapshot "$rdb" position)
+  : "${saved:=none 0}"
+  [ "${saved% *}" = "${1%:*}" ] && [ "${saved#* }" -ge "${1#*:}" ] || return 1
+  [ "$1" != none:0 ] || was_written_in_stop rdb "${REDIS_HA_GRACE_S:-30}"
+}
+
+# is_left_rdb IDENTITY POSITION
+is_left_rdb() { [ "$(rdb_identity)" = "$1" ] || is_final_save "$2"; }
+
+# is_left_aof IDENTITY BYTES: a server goes on writing between its hook and SIGTERM.
+is_left_aof() {
+  [ "$(aof_identity "$2")" = "$1" ] || return 1
+  if [ "$stop_position" = - ]; then longest_s=${REDIS_HA_GRACE_S:-30}; else longest_s=$FLUSH_S; fi
+  [ "$(last_aof_bytes)" = "$2" ] || was_written_in_stop aof "$longest_s"
+}
+
+# verdict_on KIND TIME_AT_STOP: prints `saved` if the stop has left that file, and `copied` if it is another one. A note without
+# its identity, as release 0.8.0 wrote it, can only rule a file out by its time.
+verdict_on() {
+  # shellcheck disable=SC2046 # three more words
+  set -- "$@" $(grep -sExm 1 "$1 [0-9a-f:]+ ([0-9a-z]+:)?[0-9]{1,18}" "$(stop_note)")
+  if [ $# -eq 5 ]; then
+    if "is_left_$1" "$4" "$5"; then echo saved; else echo copied; fi
+  elif [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "${REDIS_HA_GRACE_S:-30}"; then
+    echo copied
+  fi
+}
+
+# Sets `stopped_at`, `aof_at_stop`, `stop_position`, `rdb_verdict` and `aof_verdict`. Without a note they are empty. Call it
+# before the start changes a data file.
+compare_with_stop_note() {
+  # shellcheck disable=SC2046 # four words
+  set -- $(grep -sExm 1 '([0-9]{1,12} ){3}(-|[0-9a-f]{40}:[0-9]+)' "$(stop_note)")
+  stopped_at=${1:-} aof_at_stop=${3:-} stop_position=${4:-} rdb_verdict='' aof_verdict=''
+  [ -n "$stopped_at" ] || return 0
+  [ ! -s "$rdb" ] || rdb_verdict=$(verdict_on rdb "$2")
+  aof_verdict=$(verdict_on aof "$3")
 }

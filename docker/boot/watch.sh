@@ -107,7 +107,6 @@ settle() {
     settled=yes
     rm -f "$HA_HOME/redis/unsettled" "$HA_HOME/redis/awaits-master"
     forget_damage
-    forget_origin
     separate_snapshot
     said=
     log "$1"
@@ -333,6 +332,7 @@ act_on_role() {
   fi
   track_copy "${4:-}"
   track_rewrite "${4:-}"
+  [ "${3:-}" = "$HA_PLACEHOLDER_PORT" ] || forget_origin
   # A guard does this sooner.
   case $1:${4:-} in master: | *:connected) ;; *) link_masters_files ;; esac
   case "$1 ${2:-} ${3:-} ${4:-}" in
@@ -385,22 +385,15 @@ as_disconnected_replica() {
   fi
 }
 
-# The handlers set replica-priority to 0 while they wait for a restarting master (handlers/decide/failover/await-restart.ts).
-# That must not outlive them, or Sentinel could promote nobody. The guard has its own reasons for that value.
+# Ends the handlers' reasons for a lower priority (handlers/decide/sentinels/priorities.ts) when they are away, or Sentinel
+# could promote nobody. The guard reports its own reason before it lowers the priority, so that report is read second.
 restore_priority() {
-  [ "$restored" = yes ] && [ "$priority" != 0 ] && is_withdrawn_by_handlers || return 0
+  [ "$restored" = yes ] && [ "$priority" != 0 ] && [ "$(own_setting replica-priority)" = 0 ] || return 0
+  case $(own_setting proc-title-template) in *' standing=good') ;; '' | *' standing='*) return 0 ;; esac
   # The handlers' end changes no reply that the guard watches, so the rounds must go on.
   quiet_rounds=0
-  handlers_are_away || return 0
-  # The guard changes the priority and its report one after the other. In between, they look like the handlers' work.
-  sleep 2
-  is_withdrawn_by_handlers && [ "$(own config set replica-priority "$priority")" = OK ] || return 0
+  handlers_are_away && [ "$(own config set replica-priority "$priority")" = OK ] || return 0
   log "restored replica-priority, because the handlers are away"
-}
-
-is_withdrawn_by_handlers() {
-  case $(own_setting proc-title-template) in *' standing=good') ;; '' | *' standing='*) return 1 ;; esac
-  [ "$(own_setting replica-priority)" = 0 ]
 }
 
 # as_syncing_replica HOST PORT: the server is in a full sync with its master at HOST PORT.

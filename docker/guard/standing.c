@@ -188,6 +188,15 @@ static bool request(enum request kind, const char *commands) {
   return true;
 }
 
+/* The report comes first, so that nobody else takes the priority of 0 for theirs, or the server for one that has restarted. */
+static bool withdraw(enum request kind, const char *more_commands) {
+  char commands[2 * TEXT];
+  publish_standing();
+  int length = write_report_command(commands);
+  snprintf(commands + length, sizeof commands - length, "config get replica-priority\nconfig set replica-priority 0%s", more_commands);
+  return request(kind, commands);
+}
+
 /*
  * A master's INFO has no priority, so Sentinel assumes 100. Only as a replica can the server refuse to be elected.
  * Its clients have asked for the master, whose data may be elsewhere now, so it answers no reads either.
@@ -197,15 +206,11 @@ static void resign(void) {
   if (!had_resigned) keep_files();
   out.has_resigned = true;
   const char *host = getenv("REDIS_HA_PLACEHOLDER_HOST");
-  char commands[2 * TEXT];
-  /* The report comes first. Without it the handlers would take this server for a master that has restarted. */
-  publish_standing();
-  int length = write_report_command(commands);
-  snprintf(commands + length, sizeof commands - length,
-           "config get replica-priority\nconfig set replica-priority 0\n"
-           "config get replica-serve-stale-data\nconfig set replica-serve-stale-data no\nreplicaof %.45s %d",
+  char commands[TEXT / 2];
+  snprintf(commands, sizeof commands,
+           "\nconfig get replica-serve-stale-data\nconfig set replica-serve-stale-data no\nreplicaof %.45s %d",
            host != NULL ? host : "127.0.0.1", PLACEHOLDER_PORT);
-  if (!request(RESIGN, commands)) out.has_resigned = had_resigned;
+  if (!withdraw(RESIGN, commands)) out.has_resigned = had_resigned;
   else if (!had_resigned) fputs("redis-ha: the guard makes this master a replica, because the other pods may replace it\n", stderr);
 }
 
@@ -242,7 +247,7 @@ static void send_commands(void) {
   } else if (out.must_resume && out.has_resigned) {
     resume();
   } else if (must_withdraw && seen.priority > 0) {
-    if (request(WITHDRAW, "config get replica-priority\nconfig set replica-priority 0")) saved_priority = seen.priority;
+    if (withdraw(WITHDRAW, "")) saved_priority = seen.priority;
   } else if (!is_out() && saved_priority > 0) {
     char commands[TEXT];
     sprintf(commands, "config set replica-priority %ld\nconfig get replica-priority", saved_priority);

@@ -7,7 +7,7 @@ import type { ActContext, ActResult } from "./context.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyUsers } from "./copy-users.ts";
 import { cut } from "./cut.ts";
-import { grow, renewDeadline } from "./deployments.ts";
+import { grow, renewDeadline, scaleForMove } from "./deployments.ts";
 import { disconnect } from "./disconnect-clients.ts";
 import { dismissWorkers } from "./dismiss-workers.ts";
 import { evict, recordMoves } from "./evict.ts";
@@ -104,6 +104,7 @@ export const ACTIONS: { readonly [K in Kind]: ActionKind<ActionOf<K>> } = {
   evict: { run: evict, phase: "background", changesRoles: false, retry: "next-round" },
   grow: { run: grow, phase: "background", changesRoles: false, retry: "next-round" },
   "renew-deadline": { run: renewDeadline, phase: "background", changesRoles: false, retry: "next-round" },
+  "scale-for-move": { run: scaleForMove, phase: "background", changesRoles: false, retry: "next-round" },
   "record-moves": { run: recordMoves, phase: "background", changesRoles: false, retry: "next-round" },
   "record-loss": { run: recordLoss, phase: "background", changesRoles: false, retry: "next-round" },
   "record-claims": { run: recordClaims, phase: "background", changesRoles: false, retry: "next-round" },

@@ -5,7 +5,7 @@ import { REASON } from "../../model/reasons.ts";
 import { type ActContext, type ActResult, NOT_LEADING, refused } from "./context.ts";
 import { annotateUnchanged, patched } from "./marks.ts";
 
-export const recordMoves = (context: ActContext, { record }: RecordMovesAction | EvictAction): Promise<ActResult> =>
+export const recordMoves = (context: ActContext, { record }: Pick<RecordMovesAction, "record">): Promise<ActResult> =>
   annotateUnchanged(context, { [MARK.moves]: JSON.stringify(record) });
 
 /** Writes the record first. That write is conditional, so it fails after a change of master or another eviction. */

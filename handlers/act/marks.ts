@@ -20,13 +20,17 @@ import type { RecordTuningAction } from "../../model/servers/full-sync-actions.t
 import { isSerious, lossText } from "../../model/status/loss.ts";
 import { messageOf } from "../../model/text/error.ts";
 import { joinedClaimsText } from "../../model/volumes/joined-claims.ts";
+import { isSibling } from "../../model/volumes/pool.ts";
 import { masterRecordOf } from "../decide/rules/route-patch.ts";
 import { haltText } from "../observe/services/service-fact.ts";
 import { type ActContext, type ActResult, DONE, failed, refused } from "./context.ts";
 
-/** Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. */
+/**
+ * Among Ready pods, a ReplicaSet that scales down deletes those with a low cost first. The master gets a high cost. The pod
+ * on the PVC of the manifest gets the highest, so that this PVC keeps a server.
+ */
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
-const COST = { master: "1000", replica: null } as const;
+const COST = { master: "1000", replica: null, original: "2000" } as const;
 
 export async function patched(what: string, work: Promise<unknown>): Promise<ActResult> {
   try {
@@ -42,7 +46,11 @@ export async function patched(what: string, work: Promise<unknown>): Promise<Act
 /** Writes through the subresource `pods/status`, which can change labels and annotations, but not the spec. */
 export async function markPod(context: ActContext, action: MarkPodAction): Promise<ActResult> {
   const { pod, role, inSync, givenUp, mayEnd, groupRuns } = action;
-  const marked = role && { labels: { [LABEL.role]: role }, annotations: { [DELETION_COST]: COST[role] } };
+  const isOnOriginal = context.facts.pool !== undefined && pod.volume !== undefined && !isSibling(pod.volume);
+  const marked = role && {
+    labels: { [LABEL.role]: role },
+    annotations: { [DELETION_COST]: COST[isOnOriginal ? "original" : role] },
+  };
   const listed = action.sentinelReady && { labels: { [LABEL.sentinelReady]: "true" } };
   // Without its labels, the pod leaves the Services of replicas and sentinels. The readiness gate would need the pod's kubelet.
   const unmarked = (givenUp || pod.ended) &&

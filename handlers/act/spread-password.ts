@@ -1,7 +1,7 @@
 /** Gives all servers and sentinels the password that a client has set on one (decide/users/run-time-password.ts). */
 import type { PodFact } from "../../model/facts.ts";
 import { messageOf } from "../../model/text/error.ts";
-import type { SetPassword } from "../observe/servers/logins-run-time.ts";
+import type { SetPassword } from "../decide/rules/run-time-password.ts";
 import { ALL_USERS } from "../observe/servers/users-reader.ts";
 import type { Link } from "../redis/link.ts";
 import { withParameters } from "../redis/parameters.ts";
@@ -25,7 +25,7 @@ export async function spreadPassword(context: ActContext): Promise<ActResult> {
   const asDefault = sentinels(pods.filter(({ settings }) => settings.users === undefined));
   const mustUse = text !== undefined && (hasChanged || set.isSpread === undefined);
   const logins = mustUse ? await Promise.allSettled(asDefault.map((link) => use(link, "sentinel", text, links.masterName))) : [];
-  set.isSpread = !hasChanged;
+  links.runTimePassword.noteSpread(set, !hasChanged);
   const failure = [...changes, ...logins].find((result) => result.status === "rejected");
   return failure === undefined ? DONE : refused(`a server has not got the new password: ${messageOf(failure.reason)}`);
 }
@@ -81,7 +81,7 @@ async function toRedis({ links, facts }: ActContext, pod: PodFact, { hashes, tex
   if (isOtherSetting) await link.call(["CONFIG", "SET", "requirepass", text]);
   // The setting may have had this value already, beside a rule that lets everybody in.
   const hasChanged = (await acceptOnly(link, hashes)) || isOtherSetting;
-  Object.assign(known, { setting: text ?? known.setting, accepts: hashes.toSorted().join() });
+  links.runTimePassword.noteSent(known, { hashes, text });
   if (hasChanged && known.isLate) await closeConnections(link, facts);
   return hasChanged;
 }

@@ -26,6 +26,7 @@ import { failedCopies } from "./full-syncs/failed-syncs.ts";
 import { guardAborts } from "./full-syncs/guard-aborts.ts";
 import { fullCopies } from "./full-syncs/in-group.ts";
 import { losses } from "./losses/losses.ts";
+import { original } from "./placement/original.ts";
 import { spread } from "./placement/spread.ts";
 import type { Policy } from "./policy.ts";
 import { bootstrap } from "./recovery/bootstrap.ts";
@@ -209,7 +210,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
     does: "sets run-time parameters, such as `min-replicas-to-write`",
     everyRound: false,
   },
-  { policy: priorities, does: "restores the replica priorities that redis-ha has changed", everyRound: false },
+  { policy: priorities, does: "gives a replica its priority back when no reason against that is left", everyRound: false },
   {
     policy: copySettings,
     does: "copies to the replicas what was changed on the master with CONFIG SET",
@@ -321,6 +322,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   { policy: widerAccess, does: "reports a group that admits somebody whom its configuration keeps out", everyRound: true },
   { policy: spread, does: "says what the group survives, and evicts a replica from a crowded node or zone", everyRound: true },
+  { policy: original, does: "moves a server back to the PVC that the manifest names", everyRound: true },
   { policy: longWork, does: "measures how far each save, full sync, load and rewrite is", everyRound: true },
   { policy: stalls, does: "reports what has made no progress for a minute, unless a policy above says why", everyRound: true },
 ];

@@ -110,7 +110,13 @@ function isHalted(seen: Seen, facts: GroupFacts, found: FoundMaster): boolean {
   return isBlocked(seen) || byLeader || seen.plan?.state === "halted";
 }
 
-const DEGRADING: readonly string[] = [REASON.WritesAtReplica, REASON.AccessWidened, REASON.PasswordSetAtRunTime];
+const DEGRADING: readonly string[] = [
+  REASON.WritesAtReplica,
+  REASON.AccessWidened,
+  REASON.PasswordSetAtRunTime,
+  REASON.ReturningToClaim,
+  REASON.ClaimOutdated,
+];
 
 function stateOf(seen: Seen, facts: GroupFacts, found: FoundMaster, writes: Writes | undefined): GroupState {
   if (isHalted(seen, facts, found)) return "halted";

@@ -264,10 +264,11 @@ spec:
     # 25 is the limit of dedicated-policy.yaml.
     - expression: >-
         request.resource.resource != 'deployments' || request.subResource != 'scale' ||
-        dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 &&
+        (dyn(oldObject).spec.?replicas.orValue(0) == 1 && dyn(object).spec.?replicas.orValue(0) > 1 && dyn(object).spec.replicas <= 25 ||
+        dyn(oldObject).spec.?replicas.orValue(0) == 2 && dyn(object).spec.?replicas.orValue(0) == 1) &&
         dyn(namespaceObject).metadata.?labels[?'redis-ha.io/injection'].orValue('') != 'disabled'
       reason: Forbidden
-      message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, in a namespace that the webhook checks.
+      message: The handlers of redis-ha can only scale a Deployment from one pod to at most 25, or from two back to one, in a namespace that the webhook checks.
     # A Deployment on its way back has no annotation of redis-ha, so this rule cannot ask for one.
     - expression: >-
         request.resource.resource != 'deployments' || request.subResource != 'status' ||

@@ -19,7 +19,6 @@ resources:
   - pod-disruption-budget.yaml
   - webhook.yaml
   - admission-policy.yaml
-  - outdated-volume-policy.yaml
   - account-policy.yaml
   - handlers-policy.yaml
   - dedicated-policy.yaml

@@ -179,6 +179,7 @@ webhooks:
   # Applies the rules for workloads to `kubectl scale` and to autoscalers. The request does not show whether the
   # workload has an annotation of redis-ha, so the webhook gets the scalings of all workloads.
   # It also keeps a controller from deleting a master before a pod that stays has copied the data.
+  # And it refuses a plain Redis that would start on a volume which its former group has left behind.
   - name: scale.redis-ha.io
     admissionReviewVersions: [v1]
     clientConfig:
@@ -198,10 +199,27 @@ webhooks:
         resources: [pods]
         operations: [DELETE]
         scope: Namespaced
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [deployments]
+        operations: [CREATE, UPDATE]
+        scope: Namespaced
     matchConditions:
       - name: changes-the-number
         expression: >-
-          request.operation == 'DELETE' || object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)
+          request.kind.kind != 'Scale' || object.?spec.?replicas.orValue(0) != oldObject.?spec.?replicas.orValue(0)
+      # workloads.redis-ha.io gets each Deployment that is or was in a group.
+      - name: gives-a-plain-redis-a-volume
+        expression: >-
+          request.kind.kind != 'Deployment' ||
+          [object, oldObject].all(one, one == null || !one.metadata.?annotations[?'redis-ha.io/cluster'].hasValue() &&
+          !one.spec.template.?metadata.?annotations[?'redis-ha.io/cluster'].hasValue() &&
+          !one.spec.template.?metadata.?labels[?'redis-ha.io/cluster'].hasValue()) &&
+          has(object.spec.template.spec.volumes) && object.spec.template.spec.volumes.size() <= 100 &&
+          (oldObject == null || object.spec.template.spec.volumes != oldObject.spec.template.spec.?volumes.orValue([])) &&
+          object.spec.template.spec.volumes.exists(one, has(one.persistentVolumeClaim) || has(one.hostPath) || has(one.nfs)) &&
+          object.spec.template.spec.containers.size() <= 100 &&
+          object.spec.template.spec.containers.exists(one, (one.name + one.?image.orValue('')).matches('redis|valkey'))
       # No deletion by a person, a drain or a kubelet reaches the webhook. The last name is that of all controllers
       # in a cluster without --use-service-account-credentials.
       - name: a-controller-deletes-a-master

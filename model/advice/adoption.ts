@@ -56,6 +56,10 @@ export const ON_ADOPTION = {
     (workload: AdvisedWorkload, volume: string) =>
       say`Or keep the data only in the pods: ${onWorkload(workload, "annotate --overwrite", shell`${`${ANNOTATION.emptyDir}=${volume}`}`)}`,
   ),
+  findWhatUndoesMove: change(
+    () =>
+      "find what has kept a new pod from that PVC, such as a quota or a program that scales the Deployment. redis-ha tries again later",
+  ),
   returnToNewerData: change(
     (workload: AdvisedWorkload, cluster: string) =>
       say`To go on with the newer data: ${onWorkload(workload, "annotate", shell`${`${ANNOTATION.cluster}=${cluster}`}`)}`,

@@ -27,8 +27,8 @@ export interface BootReport {
   readonly isAofUsed?: true;
   /** absent: the pod has no PVC or no data, or its boot script is older */
   readonly origin?: FileOrigin;
-  /** the times of its copied append-only file do not tell the age of the data. Older boot scripts omit this field */
-  readonly hasTimesOfCopy?: true;
+  /** when the stop that has left these files ended. Absent after a crash, and with an older boot script */
+  readonly stoppedAt?: number;
   /** where the last master's writes ended, if this server had them all when the group was stopped (docker/boot/stop-note.sh) */
   readonly final?: { readonly replid: string; readonly offset: number };
   /** A checksum of the user's settings, except those that differ from pod to pod. Older boot scripts omit it. */
@@ -64,9 +64,9 @@ const ORIGINS = ["saved", "copied", "received", "unknown"] as const;
 /** How the loaded files came onto the volume, as the first start since it had a master has found them (docker/boot/origin.sh). */
 export interface FileOrigin {
   /**
-   * - "saved": a server has written them in this place.
-   * - "copied": their content is older than the files.
-   * - "received": the RDB file is older than its content. It is that of a full sync, or somebody has overwritten it.
+   * - "saved": they are the files that the last stop has left. After a crash: a server has written them in this place.
+   * - "copied": they are other files. After a crash: their content is older than the files.
+   * - "received": after a crash, the RDB file is older than its content. It is that of a full sync, or was overwritten.
    */
   readonly kind: (typeof ORIGINS)[number];
   readonly placedAt: number;
@@ -85,7 +85,7 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
  * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]
- * [origin=KIND:PLACED:WRITTEN] [copy-times=yes] [final=REPLID:OFFSET]`, with times in ms. Missing fields get defaults.
+ * [origin=KIND:PLACED:WRITTEN] [stopped=TIME] [final=REPLID:OFFSET]`, with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -124,7 +124,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
     ...originOf(field.get("origin")),
-    ...(field.get("copy-times") === "yes" && { hasTimesOfCopy: true }),
+    ...(field.has("stopped") && { stoppedAt: numbers(field.get("stopped"))[0] }),
     ...finalOf(field.get("final")),
     ...(field.get("repaired") === "yes" && { repaired: true }),
     ...(field.get("deferred") === "yes" && { deferred: true }),

@@ -83,7 +83,7 @@ export const RECOVERY = {
    * may have restored data, and a cloud needs some time to attach it.
    */
   podStartMs: 60_000,
-  /** A volume that was written this much later than all others of a stopped group may have restored data. */
+  /** How much the time of a stop, which is from the clock of a node, may be behind the times on the master Service. */
   sameStopMs: 5000,
   /** Files whose last writes are this close ended in the same outage. The clocks of their nodes can differ. */
   sameOutageMs: 60_000,

@@ -120,6 +120,10 @@ export const CAUSES = {
 export const SPREAD = {
   /** How long the pods must be unchanged, and a better node available. The next step of an upgrade often comes sooner. */
   calmMs: 30_000,
+  /** How long the pods must be unchanged before a server returns to the PVC in the manifest, which is outdated until then. */
+  returnMs: 10_000,
+  /** How long a second pod may take to start on that PVC. A cloud needs minutes for a new node, or to detach a disk. */
+  startMs: 300_000,
   /** A roll-out, or a pod that does not work, delays the warning for this long after the last change. */
   stuckMs: 600_000,
   /** How often the room on other nodes and the places of redis-ha's own pods are read. */

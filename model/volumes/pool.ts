@@ -22,9 +22,9 @@ export interface PoolRecord {
   readonly zoneLostAt?: Readonly<Record<string, number>>;
   /** the claims that lead to the folder of another claim, so that deleting their volume may delete that folder */
   readonly sharingFolder?: readonly string[];
-  /** the name of the Deployment, and its settings as `KEY=VALUE …`. Only manifests/base/outdated-volume-policy.yaml reads them */
-  readonly deployment?: string;
-  readonly annotations?: string;
+  /** the name of the Deployment, and its settings as `KEY=VALUE …`, for webhook/outdated-volume.ts */
+  readonly deployment?: string | undefined;
+  readonly annotations?: string | undefined;
 }
 
 const ATTACHMENT = fields({
@@ -97,6 +97,8 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
     attached: entriesOf(stored.attached, claims, ATTACHMENT),
     zoneLostAt: entriesOf(stored.zoneLostAt, claims, v.number()),
     sharingFolder: existing(stored.sharingFolder),
+    deployment: read(v.string(), stored.deployment),
+    annotations: read(v.string(), stored.annotations),
   };
   const wasReplaced = (isReplaced || stored.replaced === true) && claims.has(original);
   return { original, claims, record: { ...record, ...(wasReplaced && { replaced: true }) } };

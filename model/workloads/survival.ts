@@ -99,15 +99,17 @@ export interface MoveRecord {
   readonly times: readonly number[];
   /** how many evictions in a row have not helped */
   readonly tries: number;
-  /** `shortfall` before the last eviction */
+  /** `shortfall` before the last eviction. 0: that move was to bring a server back to the PVC in the manifest */
   readonly shortfall: number;
+  /** the Deployment that has a second pod for that move, until the handlers scale it back */
+  readonly scaled?: string | undefined;
 }
 
 /** An invalid record counts as absent. */
 export function asMoveRecord(value: unknown): MoveRecord | undefined {
-  const { times, tries, shortfall } = (value ?? {}) as MoveRecord;
+  const { times, tries, shortfall, scaled } = (value ?? {}) as MoveRecord;
   const isValid = Array.isArray(times) && [...times, tries, shortfall].every((one) => Number.isSafeInteger(one) && one >= 0);
-  return isValid ? { times, tries, shortfall } : undefined;
+  return isValid ? { times, tries, shortfall, ...(typeof scaled === "string" && { scaled }) } : undefined;
 }
 
 /** Which pods do not work, and whether that will pass (handlers/decide/placement/pod-health.ts). */

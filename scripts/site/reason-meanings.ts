@@ -147,6 +147,8 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   DeadlineRenewed: "a Deployment's progress deadline begins anew, because a pod makes progress with its data",
   ScaledUp: "an adopted Deployment got its other pods",
   ClaimCreated: "a Deployment got another PVC like its own",
+  ReturningToClaim: "the PVC in the manifest has no server, and redis-ha moves one there",
+  ClaimOutdated: "the PVC in the manifest has no server, and redis-ha cannot move one there",
   ClaimAssigned: "a pod may start on its PVC",
   ClaimEnlarged: "a PVC got the original's size",
   ClaimUnavailable: "a PVC cannot be made, changed or used",

@@ -26,6 +26,7 @@ export const UNFOLLOWED: Readonly<Partial<Record<AdviceName, string>>> = {
   restartApplication: OF_USER,
   writeThroughService: OF_USER,
   findSelectorWriter: OF_USER,
+  findWhatUndoesMove: OF_USER,
   removeSelector: OF_USER,
   requestMoreMemory: ONE_MACHINE,
   requestMemoryAndLimitData: ONE_MACHINE,

@@ -1,7 +1,7 @@
 /** A master that is replaced without a switchover keeps its data files. These never fill its volume, or trouble a user's tool. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { appendFile, chmod, cp, mkdir, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from "node:fs/promises";
+import { appendFile, chmod, cp, mkdir, readdir, readFile, rm, stat, statfs, utimes, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -381,26 +381,65 @@ test.concurrent.for(PERSISTENT)(
   },
 );
 
-test.concurrent.for(PERSISTENT)("%s: a backup that is moved back with mv counts as put back", async (files, context) => {
-  const { first, second } = await pair(context, files);
-  const [name, backup] = [join(first.data, files === "RDB" ? "dump.rdb" : "appendonlydir"), join(first.data, "backup")];
-  await save(first);
-  await stop([first, second]);
-  await rename(name, backup);
-  // The note has whole seconds.
-  const stoppedAt = Number((await readFile(join(first.data, ".redis-ha-stop.rdb"), "utf8")).split(" ")[0]);
-  await until("a later second", async () => Date.now() > (stoppedAt + 3) * 1000);
+const inFolder = (pod: Pod, command: string) => run("sh", ["-ec", command], { cwd: pod.data });
+const nameOf = (files) => (files === "RDB" ? "dump.rdb" : "appendonlydir");
 
-  await start(first, files);
-  await promote(first);
-  await first.call("set", "later", "1");
-  await until("the note is gone", async () => !has(first, ".redis-ha-stop.rdb"));
-  await stop([first]);
-  await run("rm", ["-r", name]);
-  await rename(backup, name);
-  await start(first, files);
+test.concurrent.for(PERSISTENT)("%s: a backup that is moved back with mv is a restore, and is kept", async (files, context) => {
+  const { first, second } = await pair(context, files);
+  await save(first);
+  await inFolder(first, `cp -R ${nameOf(files)} backup`);
+  await first.call("del", "shared");
+  await stop([first, second]);
+  await inFolder(first, `rm -r ${nameOf(files)}; mv backup ${nameOf(files)}`);
+  await Promise.all([start(first, files), start(second, files)]);
   const { origin, final } = (await report(first)) ?? {};
   expect([origin?.kind, final]).toEqual(["copied", undefined]);
+
+  // The finding outlasts a stop without a master.
+  await stop([first]);
+  await start(first, files);
+  expect((await report(first))?.origin?.kind).toBe("copied");
+  await promote(second);
+  await follow(first, second);
+  await untilReported(first, "kept");
+});
+
+test.concurrent.for(PERSISTENT)("%s: the files of a stop are no restore, however they were moved", async (files, context) => {
+  const { first, second } = await pair(context, files);
+  await stop([first, second]);
+  await inFolder(
+    second,
+    "cp -R . ../moved; find . -mindepth 1 -delete; cp -R ../moved/. .; find . -type f -exec touch -d '1 hour' {} +",
+  );
+  await start(second, files);
+  const { origin, stoppedAt, final } = (await report(second)) ?? {};
+  expect([origin?.kind, final?.offset, has(second, MASTERS_FILES)]).toEqual(["saved", expect.any(Number), false]);
+  expect(Math.max(stoppedAt, origin?.writtenAt)).toBeLessThanOrEqual(Date.now());
+});
+
+test.concurrent("the note of release 0.8.0 still shows an older file", async (context) => {
+  const { first, second } = await pair(context, "RDB");
+  await stop([first, second]);
+  for (const pod of [first, second]) await inFolder(pod, "sed -i 1q .redis-ha-stop.rdb");
+  await inFolder(first, "touch -d '1 hour ago' dump.rdb");
+  await Promise.all([start(first, "RDB"), start(second, "RDB")]);
+  expect(await report(first)).toMatchObject({ origin: { kind: "copied" } });
+  expect(await report(second)).toMatchObject({ origin: { kind: "saved" }, final: {} });
+});
+
+test.concurrent.for([
+  [
+    "a replica's files that were moved after a crash are kept",
+    "mv appendonlydir old; touch -d '1 minute ago' old; mv old appendonlydir",
+    true,
+  ],
+  ["untouched ones are not", "true", false],
+])("%s", async ([, command, isKept], context) => {
+  const { second } = await pair(context, "AOF");
+  await crash(second);
+  await inFolder(second, command);
+  await start(second, "AOF");
+  expect(has(second, MASTERS_FILES)).toBe(isKept);
 });
 
 test.concurrent("a replica that ends alone is not known to have the last write, and its files are its own", async (context) => {
@@ -409,5 +448,5 @@ test.concurrent("a replica that ends alone is not known to have the last write, 
   await crash(second);
   await start(second, "RDB");
   const { origin, final } = (await report(second)) ?? {};
-  expect([origin?.kind === "copied", final]).toEqual([false, undefined]);
+  expect([origin?.kind, final]).toEqual(["saved", undefined]);
 });

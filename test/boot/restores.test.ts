@@ -15,8 +15,6 @@ const eachGroup = test.concurrent.for(GROUPS);
 eachGroup("$binary.name $binary.version with $files, which held $held", async ({ binary, files, held }) => {
   const sandbox = await Sandbox.make(binary, "dash", "");
   const volumes = await makeVolumes(sandbox, files, held).finally(() => sandbox.close());
-  for (const { way, redis } of volumes.restores)
-    expect(redis.report?.hasTimesOfCopy === true, way).toBe(files === "AOF" && way.includes("new times"));
   const wrong: string[] = [];
   for (const row of rowsWithRestore(volumes)) {
     expect(row.plainKeys, row.name).toBe(BACKUP_KEYS);

@@ -10,6 +10,7 @@ import { type Cache, IN_GROUP, type Manifest, nameOf, ON_CLAIMS, onVolume } from
 import { follow, followByHand } from "../advice/follow.ts";
 import { untilAdvised, untilPassed, untilPrinted } from "../advice/printed.ts";
 import { sideBySide } from "../advice/rows.ts";
+import { keepOnSibling, pastWebhook } from "./lib/pool.ts";
 import { makeDayAuthority } from "./lib/tls.ts";
 
 const ON_CLAIM = onVolume({ persistentVolumeClaim: { claimName: "cache" } });
@@ -27,13 +28,14 @@ async function adoptOnClaim(cache: Cache): Promise<void> {
   await cache.applyObject("v1", "PersistentVolumeClaim", "cache", CLAIM_SPEC);
   await cache.startPlain(ON_CLAIM);
   await cache.adopt();
-  await expectGroup(cache, 1);
+  await keepOnSibling(cache.k8s, cache.namespace);
+  await cache.untilRolledOut(1);
+  await cache.expectKeys();
 }
 
-/** A new Deployment on the older claim is refused, but an existing one can be changed to use it. */
-async function recreateWithoutVolume(cache: Cache): Promise<void> {
+async function recreateOnOlderClaim(cache: Cache): Promise<void> {
   await cache.change("delete", "--cascade=foreground");
-  await cache.apply({ annotations: {}, spec: { replicas: 0 } });
+  await pastWebhook(cache.k8s, cache.namespace, () => cache.apply({ ...ON_CLAIM, annotations: {}, spec: { replicas: 0 } }));
 }
 
 async function refusalOf({ k8s, namespace }: Cache, annotations: Readonly<Record<string, string>>): Promise<string> {
@@ -186,7 +188,7 @@ sideBySide("adoption", 4, {
 
   async "a plain Redis on the older claim"(cache) {
     await adoptOnClaim(cache);
-    await recreateWithoutVolume(cache);
+    await recreateOnOlderClaim(cache);
     await cache.rollOut({ ...ON_CLAIM, annotations: {} });
     await follow(ADVICE.giveUpNewerData(cache.namespace, [SIBLING]), cache.events);
     await cache.expectKeys();
@@ -194,7 +196,7 @@ sideBySide("adoption", 4, {
 
   async "a plain Redis that has gone on beside the claim of a former group"(cache) {
     await adoptOnClaim(cache);
-    await recreateWithoutVolume(cache);
+    await recreateOnOlderClaim(cache);
     await cache.kubectl("delete", "services", "--all");
     const [plain] = await cache.startPlain(ON_CLAIM);
     await cache.untilReply(cache.service, "OK", "set", "written by", "plain");

@@ -26,7 +26,6 @@ const KNOWN = [
   "redis-ha-handlers",
   "redis-ha-handlers-objects",
   "redis-ha-node-agent",
-  "redis-ha-outdated-volume",
   "redis-ha-pod-security",
   "redis-ha-priority-class",
   "redis-ha-secrets",

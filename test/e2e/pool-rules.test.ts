@@ -10,7 +10,7 @@ import { CLAIM_SPEC } from "../adoption-table.ts";
 import { follow } from "../advice/follow.ts";
 import { waitForEvent } from "./lib/events.ts";
 import { GROUP, STEP_MS } from "./lib/plain.ts";
-import { PlainOnClaim } from "./lib/pool.ts";
+import { keepOnSibling, PlainOnClaim, pastWebhook } from "./lib/pool.ts";
 import { test } from "./lib/scenario.ts";
 
 const LIMIT = { timeout: 1_200_000 };
@@ -45,22 +45,25 @@ test(
   async ({ k8s, space }) => {
     const plain = new PlainOnClaim(k8s, space);
     const yaml = await plain.start();
-    await plain.adopt();
+    await plain.change("annotate", GROUP);
+    await keepOnSibling(k8s, space.namespace);
+    await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ClaimOutdated, PATIENTLY);
     await plain.keepsWritesOver(async () => {
       await plain.kubectl("delete", "deployment", "cache", "--cascade=foreground");
       expect(await space.apply({ yaml }).catch(messageOf)).toMatch(
         /outdated data: the PVC cache-1-redis-ha .* add these annotations to the Deployment: redis-ha.io\/cluster=cache/,
       );
-      // Only a creation is refused, so a Deployment can still be changed to use the outdated volume.
       const withoutVolume = JSON.parse(yaml).items.at(-1);
       withoutVolume.spec.replicas = 0;
       withoutVolume.spec.template.spec = { containers: [{ name: "redis", image: "docker.io/library/redis:7" }] };
       await space.apply({ yaml: JSON.stringify(withoutVolume) });
-      await space.apply({ yaml });
+      expect(await space.apply({ yaml }).catch(messageOf)).toContain("outdated data");
+      await pastWebhook(k8s, space.namespace, () => space.apply({ yaml }));
       const { message } = await waitForEvent(k8s, space.namespace, "Service", "redis", REASON.ClaimUnavailable, PATIENTLY);
       await follow(ADVICE.returnToNewerData(workloadIn(space.namespace), "cache"), message);
       await plain.untilGroup();
     });
+    await plain.untilOnOriginal();
 
     // After the way back, the sibling is the older claim.
     expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");

@@ -4,15 +4,18 @@ import { ANNOTATION } from "../../model/names.ts";
 import { PlainOnClaim } from "./lib/pool.ts";
 import { test } from "./lib/scenario.ts";
 
-test("the data moves to a sibling, survives a scale to 0, and returns to the original claim", { timeout: 480_000 }, async ({
+test("the only server returns to the original PVC, survives a scale to 0, and leaves the group", { timeout: 480_000 }, async ({
   k8s,
   space,
 }) => {
   const plain = new PlainOnClaim(k8s, space);
   await plain.start();
-  await plain.losesNothingIn(() => plain.adopt());
+  await plain.losesNothingIn(async () => {
+    await plain.adopt();
+    await plain.untilOnOriginal();
+  });
   await plain.keepsWritesOver(() => plain.restart(1));
-  expect(await plain.usedClaims()).toEqual(["cache-1-redis-ha"]);
+  expect([await plain.usedClaims(), (await plain.pool()).claims.size]).toEqual([["cache"], 2]);
 
   await plain.losesNothingIn(async () => {
     expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");

@@ -7,7 +7,7 @@ import { sentinelWasElected } from "../../handlers/act/elected-sentinel.ts";
 import { makeAgree, sayHello } from "../../handlers/act/hello.ts";
 import { sentinelFailover, setSentinel } from "../../handlers/act/sentinel-commands.ts";
 import { winVotes } from "../../handlers/act/votes.ts";
-import { hasMastersData } from "../../handlers/decide/failover/successor.ts";
+import { hasMastersData } from "../../handlers/decide/promotion/successor.ts";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { REDIS_PORT } from "../../model/names.ts";
 import { until } from "../boot/wait.ts";

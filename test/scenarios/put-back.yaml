@@ -135,19 +135,24 @@ the archive does not overwrite a backup:
       plan: [order a play archive]
     - { archivers: { a: plays=ready offset=6000 }, plan: *asks, because: [promote=a, restore=latest] }
 
-a temporary server has written an append-only file after the stop:
+files that the stop has not left are a restore, and those that it has left never are:
   rounds:
-    - redis: { a: replica none 1 keys=7 replid=a aof=-60s, b: replica none 1 keys=1000 replid=b aof=-20s saved=-20s }
+    - redis:
+        a: replica none 1 keys=7 replid=a aof=-60s saved=-5s stopped=-60s
+        b: replica none 1 keys=1000 replid=b aof=-20s copied=-5s
       pods: *new
       claims: *claims
       sentinels: *idle
       service: *stopped
       plan: *asks
-    - when: it was a full sync of an idle master
-      redis: { b: replica none 1 keys=7 replid=b aof=-20s saved=-20s }
-      plan: *recovers
     - when: a replica that was behind has ended late
-      redis: { b: replica none 1 keys=1000 replid=b aof=-70s rdb=-20s saved=-20s }
+      redis: { b: replica none 1 keys=1000 replid=b aof=-20s saved=-5s stopped=-20s }
+      plan: *recovers
+    - when: its whole folder was put back from a stop before its last pod
+      redis: { b: replica none 1 keys=1000 replid=b aof=-700s saved=-5s stopped=-700s }
+      plan: *asks
+    - when: it has had no pod since that stop
+      service: { joined: { data-0: -600s, data-1: -800s } }
       plan: *recovers
 
 a pod on a replaced PVC does not win by being deleted:
@@ -194,8 +199,8 @@ a pod that loads stays unready if that would not help, or a rollout could end mo
 the times of a copy do not choose between the volumes of a new release:
   rounds:
     - redis: &copies
-        a: replica none 1 keys=101 replid=a aof=-30s copied=-30s copy-times
-        b: replica none 1 keys=60 replid=b aof=-20s copied=-20s copy-times
+        a: replica none 1 keys=101 replid=a aof=-30s copied=-30s
+        b: replica none 1 keys=60 replid=b aof=-20s copied=-20s
       pods: { a: volume=data-0, b: volume=data-1 }
       claims: { data-0: -40s, data-1: -40s }
       sentinels: *idle
@@ -203,12 +208,12 @@ the times of a copy do not choose between the volumes of a new release:
       plan: *asks
       because: [promote=a, promote=b]
     - when: the numbers of keys are equal. A StatefulSet stops its first pod last
-      redis: { b: replica none 1 keys=101 replid=b aof=-20s copied=-20s copy-times }
+      redis: { b: replica none 1 keys=101 replid=b aof=-20s copied=-20s }
       plan: [claim a]
-    - when: the copy has kept the times
+    - when: the copy has the notes of the stop, which keep the times
       redis:
-        a: replica none 1 keys=101 replid=a aof=-305s copied=-30s
-        b: replica none 1 keys=60 replid=b aof=-300s copied=-20s
+        a: replica none 1 keys=101 replid=a aof=-305s saved=-30s stopped=-300s
+        b: replica none 1 keys=60 replid=b aof=-300s saved=-20s stopped=-300s
       plan: [claim b]
 
 a master record chooses between copied volumes only if it names one of them:

@@ -118,7 +118,7 @@ export function redisOf(
           ...(words.has("aof-used") && { isAofUsed: true }),
           ...originOf(words),
           ...finalOf(words),
-          ...(words.has("copy-times") && { hasTimesOfCopy: true }),
+          ...(words.text("stopped") !== undefined && { stoppedAt: file("stopped") }),
           ...(words.has("repaired") && { repaired: true }),
           ...(words.has("deferred") && { deferred: true }),
         },

@@ -86,6 +86,8 @@ export function render(action: Action): string {
       return `grow ${action.deployment.name} ${action.replicas}`;
     case "renew-deadline":
       return `renew-deadline ${action.deployment.name}`;
+    case "scale-for-move":
+      return `scale ${action.name} to ${action.replicas}`;
     case "record-moves":
       return "record-moves";
     case "give-slot":

@@ -1,5 +1,5 @@
-# One scenario for each row of handlers/decide/archive/start-table.ts, under the row's name.
-no source has data:
+# One scenario for each row of handlers/decide/recovery/first-data-table.ts, under the row's name.
+any other situation:
   about: the group starts empty, once the store has said that it has no archive
   rounds:
     - &new
@@ -28,7 +28,7 @@ a master or a terminating pod has keys:
       says: [SourcePassedOver]
       because: ["s3://backups/cache is passed over", restore=latest]
 
-histories of the archive have diverged:
+no source contains all the others:
   about: both sites have taken writes
   rounds:
     - *outage
@@ -126,7 +126,7 @@ a pod or plain Redis has the newest data:
       }
     - { settings: *from, plan: [claim a], says: [SourcePassedOver], because: [redis-ha.io/from] }
 
-a volume with data is missing:
+a volume or a part of a restore is missing:
   about: the source of a clone does not replace the writes on that volume
   rounds:
     - *clone

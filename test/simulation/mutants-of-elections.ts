@@ -3,6 +3,7 @@ import { change, type Mutant } from "./mutant.ts";
 
 const STANDING = "test/simulation/cluster/standing.ts";
 const STEPPED_DOWN = "handlers/decide/failover/stepped-down.ts";
+const LOST_MASTER = "handlers/decide/promotion/lost-master.ts";
 const WITHOUT_COPY = "handlers/decide/replication/without-replica.ts";
 const SENTINELS = "handlers/decide/sentinels/sentinels.ts";
 
@@ -83,7 +84,7 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     law: "a failover passes over a replica that copies",
     needs: "guard",
     plan: "master-cut-off-while-replicas-copy.json",
-    changes: [change(STEPPED_DOWN, 'if (standing === "good") return true;', 'if (standing !== "cut-off") return true;')],
+    changes: [change(LOST_MASTER, 'if (standing === "good") return true;', 'if (standing !== "cut-off") return true;')],
   },
   {
     name: "the priority returns as soon as the link is up",
@@ -97,7 +98,7 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     law: "a failover takes a cut-off replica only if the named master's replication ID is known",
     needs: "guard",
     plan: "handlers-return-as-unseen-master-stalls.json",
-    changes: [change(STEPPED_DOWN, " || !knowsNamedHistory(context, record)", "")],
+    changes: [change(LOST_MASTER, " && isNamedHistory(context, record, replid)", "")],
   },
   {
     name: "a master that has stepped down waits for the handlers",

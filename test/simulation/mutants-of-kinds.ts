@@ -9,7 +9,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     name: "a recovery ignores the archive",
     law: "a group with an archive does not start empty",
     needs: "archive",
-    changes: [change("handlers/decide/archive/start.ts", "inArchive(facts, candidate, waitedMs);", '"none";')],
+    changes: [change("handlers/decide/recovery/first-data.ts", "inArchive(facts, candidate, waitedMs);", '"none";')],
   },
   {
     name: "a replay of the archive ends with its base",
@@ -149,7 +149,7 @@ export const MUTANTS_OF_KINDS: readonly Mutant[] = [
     law: "an empty dataset is data",
     needs: "queue",
     plan: "worked-off-queue-is-scaled-to-zero.json",
-    changes: [change("handlers/decide/recovery/rank-for-recovery.ts", " || provesKeysDeleted(one, servers, record) ?", " ?")],
+    changes: [change("handlers/decide/data/rank.ts", "Number(hasData(one, servers, record))", "Number(one.redis.keys > 0)")],
   },
   {
     name: "a backup counts as the files of a replica",

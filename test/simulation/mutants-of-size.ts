@@ -7,7 +7,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the role moves by plan only to a server with complete files",
     needs: "large dataset",
     plan: "master-without-append-only-file.json",
-    changes: [change("handlers/decide/failover/successor.ts", "onDisk.length === 0 && masterEnds ? able : onDisk", "able")],
+    changes: [change("handlers/decide/promotion/successor.ts", "onDisk.length === 0 && masterEnds ? able : onDisk", "able")],
   },
   {
     name: "size: the first rewrite counts as a usual one",
@@ -41,7 +41,7 @@ export const MUTANTS_OF_SIZE: readonly Mutant[] = [
     law: "the newest files are used after an outage",
     needs: "large dataset",
     plan: "outage-after-failover-to-unfinished-file.json",
-    changes: [change("handlers/decide/recovery/rank-for-recovery.ts", "!lacksWritesAsMaster(one, record)", "true")],
+    changes: [change("handlers/decide/data/last-master.ts", "fileTime(server) < Date.parse(record.since)", "false")],
   },
   {
     name: "size: a replica counts before it has acknowledged an offset",

@@ -189,7 +189,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "deleted-pod-has-newest-data.json",
     changes: [
       change(
-        "handlers/decide/recovery/rank-for-recovery.ts",
+        "handlers/decide/data/rank.ts",
         "(right[index] ?? 0) - (left[index] ?? 0)",
         "(left[index] ?? 0) - (right[index] ?? 0)",
       ),
@@ -278,12 +278,12 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "lag-then-two-deaths.json",
     changes: [
       change(
-        "handlers/decide/failover/successor.ts",
+        "handlers/decide/promotion/successor.ts",
         'if (redis.role !== "replica" || redis.loading || redis.offset <= NO_OFFSET) return false;\n  return replid === "" || hasReplid(redis, replid);',
         'return redis.role === "replica";',
       ),
       change(
-        "handlers/decide/failover/successor.ts",
+        "handlers/decide/promotion/successor.ts",
         "one.redis.linkDownMs <= lostFor + FAILOVER.staleReplicaMs",
         "one.redis.offset >= 0",
       ),
@@ -296,7 +296,7 @@ export const MUTANTS: readonly Mutant[] = [
     plan: "master-dies-as-freshest-replica-copies.json",
     changes: [
       change(
-        "handlers/decide/failover/successor.ts",
+        "handlers/decide/promotion/successor.ts",
         "redis.loading || redis.offset <= NO_OFFSET",
         "redis.loading || redis.syncing || redis.offset <= NO_OFFSET",
       ),

@@ -4,10 +4,12 @@ import type { Pool } from "../../model/volumes/pool.ts";
 import { claimToRead } from "../admit.ts";
 import { asObject, type JsonObject } from "../json.ts";
 import { isPodDeletion, UNREAD, workloadOfDeleted } from "../keep-last-pod.ts";
+import { isPlainDeployment } from "../outdated-volume.ts";
 import { type NamesToRead, namesToRead } from "../pod/hostname.ts";
 import type { StoredNames } from "../pod/view.ts";
 import type { ReviewRequest } from "../review.ts";
 import { type ScaledResource, scaledResource } from "../scale.ts";
+import { sizeProblem } from "../size-limits.ts";
 
 export interface Readers {
   readonly logger: pino.Logger;
@@ -17,6 +19,8 @@ export interface Readers {
   readonly readService?: (namespace: string, name: string) => Promise<unknown>;
   /** reads a claim and its siblings; resolves with undefined if the webhook has no right to */
   readonly readPool?: (namespace: string, original: string) => Promise<Pool | undefined>;
+  /** reads all pools of a namespace; without it, a plain Redis is not checked */
+  readonly readPools?: (namespace: string) => Promise<readonly Pool[]>;
 }
 
 export interface ReviewFacts {
@@ -24,11 +28,19 @@ export interface ReviewFacts {
   readonly workload: JsonObject | undefined;
   readonly pool?: Pool | undefined;
   readonly names?: StoredNames | undefined;
+  /** for a plain Deployment: all pools of its namespace */
+  readonly pools?: readonly Pool[];
 }
 
 /** Returns the facts, or a promise of them if a request is needed. Undefined: the PVCs could not be read. */
 export function gather(readers: Readers, review: ReviewRequest): ReviewFacts | Promise<ReviewFacts | undefined> {
   const { namespace } = review;
+  // A plain Redis must not fail because of redis-ha, so it passes if the PVCs cannot be read.
+  if (readers.readPools && namespace && sizeProblem(review.object, review.kind.kind) === undefined && isPlainDeployment(review))
+    return readers.readPools(namespace).then(
+      (pools) => ({ workload: undefined, pools }),
+      () => ({ workload: undefined }),
+    );
   const scaled = { resource: scaledResource(review), name: review.name };
   const { resource, name } = (isPodDeletion(review) ? workloadOfDeleted(review) : scaled) ?? {};
   if (resource === undefined || !namespace || !name) return withPoolAndNames(readers, review, undefined);

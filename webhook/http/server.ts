@@ -85,10 +85,10 @@ function handle(options: WebhookOptions, request: FastifyRequest, reply: Fastify
 function admitAndReport(
   { config, logger, metrics, random, now }: WebhookOptions,
   review: ReviewRequest,
-  { workload, pool, names }: ReviewFacts,
+  { workload, pool, pools, names }: ReviewFacts,
   started: bigint,
 ): ReturnType<typeof answer> {
-  const admission = admit(review, { config, pool, names, random: random ?? Math.random, now: now ?? Date.now }, workload);
+  const admission = admit(review, { config, pool, pools, names, random: random ?? Math.random, now: now ?? Date.now }, workload);
   const { outcome, subject, denied, operations } = admission;
   const warnings = shortWarnings(admission.warnings);
   const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";

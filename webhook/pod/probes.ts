@@ -41,11 +41,10 @@ export function tcpProbes(port: number): Readonly<Record<string, JsonObject>> {
  * are normal. The readiness gate, not a probe, shows whether the data is in sync.
  */
 export function injectProbes(view: PodView, patch: Patch, warnings: string[]): void {
-  const { target, settings, fresh } = view;
+  const { target, settings } = view;
   const { index } = target;
   for (const name of RESTARTING_PROBES) restartOnlySilentServer(target.object, index, name, settings.port, patch);
-  // In an upgrade, a reinvocation can get a pod with the boot image of an earlier release, which lacks the script.
-  const readinessProbe = fresh ? wrappedReadinessProbe(view) : undefined;
+  const readinessProbe = wrappedReadinessProbe(view);
   if (readinessProbe !== undefined) patch.set(["spec", "containers", index], target.object, "readinessProbe", readinessProbe);
   const object = { ...target.object, ...(readinessProbe && { readinessProbe }) };
   if (settings.tlsSecret !== undefined) {

@@ -17,6 +17,8 @@ export interface InjectContext {
   readonly config: InjectConfig;
   /** the claims for a Deployment with one claim, or for its pod; absent: they are not known */
   readonly pool?: Pool | undefined;
+  /** for a plain Deployment: all pools of its namespace */
+  readonly pools?: readonly Pool[] | undefined;
   /** the objects that decide the host name of a pod; absent: they were not read */
   readonly names?: StoredNames | undefined;
   /** returns a number from 0 (inclusive) to 1 (exclusive), like Math.random */

@@ -14,6 +14,7 @@ import { ZONE_WAIT_MS } from "../../../model/timing.ts";
 import { MAX_CLAIMS, siblingsOf } from "../../../model/volumes/pool.ts";
 import type { Nodes } from "../../../model/workloads/nodes.ts";
 import { type Allocation, allocate } from "../../decide/claims/allocate.ts";
+import { isOriginalIdle, nodesForIdleOriginal } from "../../decide/claims/choose.ts";
 import { awaitedInLostZone } from "../../decide/claims/lost-nodes.ts";
 import { noClaimMessage, poolObstacleOf } from "../../decide/claims/obstacles.ts";
 import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../decide/claims/state.ts";
@@ -67,6 +68,7 @@ export class PoolKeeper {
         siblings: siblingsOf(state.pool),
         current,
         hasPlainPod,
+        idle: nodesForIdleOriginal(state),
         ...(replaced && { replaced: claimFact(replaced) }),
       };
       const outcome = leading() ? await this.#act(state, member, watched) : "calm";
@@ -99,7 +101,7 @@ export class PoolKeeper {
       now: Date.now(),
       spreads: false,
     };
-    if (isServed(master, watched) && !known.some(isUnplaced)) return calm;
+    if (isServed(master, watched) && !known.some(isUnplaced) && !isOriginalIdle(calm)) return calm;
     // The watch may be late, and has no plain pods. All pages of a list are from one moment.
     const poolPods: PoolPod[] = [];
     let waiting = member;
@@ -113,7 +115,10 @@ export class PoolKeeper {
       const taints = node.taints.filter(({ effect }) => effect !== "PreferNoSchedule");
       return tolerates(waiting, { ...node, taints }) && allows(waiting, node, node);
     });
-    const ofVolumes = nodes === undefined || waiting === member ? {} : await readVolumes(kube, pool, nodes);
+    const ofVolumes =
+      nodes === undefined || (waiting === member && !isOriginalIdle({ pool, poolPods }))
+        ? {}
+        : await readVolumes(kube, pool, nodes);
     return { ...calm, ...ofVolumes, poolPods, allowed, spreads: waiting.metadata?.annotations?.[ANNOTATION.spread] !== "none" };
   }
 

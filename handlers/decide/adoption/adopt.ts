@@ -27,11 +27,11 @@ import { listed } from "../../../model/text/short.ts";
 import { LAG } from "../../../model/timing.ts";
 import { isSibling } from "../../../model/volumes/pool.ts";
 import { areOfOneStatefulSet } from "../../../model/workloads/stateful-set.ts";
-import { start } from "../archive/start.ts";
-import { plainCandidate } from "../archive/start-sources.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
 import { followersOf, withinMemory } from "../full-syncs/in-adoption.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
+import { toChoose } from "../promotion/choice.ts";
+import { withFirstData } from "../recovery/first-data.ts";
+import { plainCandidate } from "../recovery/first-data-sources.ts";
 import { isLeftOver, knownPool, newestClaim, plainPodIsCurrent } from "../recovery/newest-claim.ts";
 import { isHeld } from "../rules/hold.ts";
 import { pendingHandover, proxiesAreReady } from "../switchover/proxies.ts";
@@ -129,7 +129,7 @@ function copyAndTakeOver({ facts, found, memory }: Context, source: OutsiderFact
     const step = waiting(REASON.Adopting, message);
     if (sameAddress(successor.redis.master, source.address)) return step;
     const copy = { kind: "copy" as const, from: source.address, to, message, ...promoteSource };
-    return start({ facts, found, memory }, plainCandidate(facts, source, plain), { ...step, actions: [copy] });
+    return withFirstData({ facts, found, memory }, plainCandidate(facts, source, plain), { ...step, actions: [copy] });
   }
   // The roll-out deletes the plain pod right after the hand-over, and with it the only complete files.
   if (dataState(successor.redis) !== "on-disk")

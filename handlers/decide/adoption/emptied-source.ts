@@ -6,13 +6,13 @@
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { serverOf } from "../../../model/advice/servers.ts";
 import type { GroupFacts, OutsiderFact, RedisUp } from "../../../model/facts.ts";
-import { hasReplid, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
+import { hasNeverReplicated, hasReplid, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { AdoptionSource } from "../../../model/servers/full-syncs.ts";
 import { plural } from "../../../model/text/plural.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
 import { detach, followersOf } from "../full-syncs/in-adoption.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
+import { toChoose } from "../promotion/choice.ts";
 
 const HALT = `${REASON.HaltedSourceEmptied}: `;
 
@@ -67,7 +67,7 @@ const remembering = (step: Step, adoptionSource: AdoptionSource | undefined): St
 
 /** What a new leader can tell of the source's earlier run: a replica that has lost its link still has the keys of that run. */
 function formerSource({ uid, redis: plain }: OutsiderFact, followers: readonly RedisMember[]): AdoptionSource | undefined {
-  const copy = followers.find(({ redis }) => !redis.linkUp && redis.linkDownMs < Number.MAX_SAFE_INTEGER && redis.keys > 0);
+  const copy = followers.find(({ redis }) => !redis.linkUp && !hasNeverReplicated(redis) && redis.keys > 0);
   if (copy === undefined || (plain.state === "up" && hasReplid(plain, copy.redis.replid))) return undefined;
   return { uid, runId: "", keys: copy.redis.keys, copies: [copy.member.pod.uid] };
 }

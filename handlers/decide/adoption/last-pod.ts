@@ -15,8 +15,8 @@ import { copyState, withFirstRewrite } from "../../../model/servers/data-state.t
 import { withHelp } from "../../../model/status/causes.ts";
 import { failingRoute } from "../../../model/status/failed-writes.ts";
 import { CAUSES } from "../../../model/timing.ts";
-import { handoverCandidates } from "../failover/successor.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
+import { handoverCandidates } from "../promotion/successor.ts";
 import { mayScaleDownPastUnready } from "../workloads/scale-down.ts";
 import { copyToHeir } from "./adopt.ts";
 import { heir } from "./server-pair.ts";

@@ -2,7 +2,7 @@
 import { isReplayId } from "../../../model/archive/archiver.ts";
 import type { Playing, Undoing } from "../../../model/archive/restore.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
-import { hasReplid, type RedisMember } from "../../../model/members.ts";
+import { hasNeverReplicated, hasReplid, type RedisMember } from "../../../model/members.ts";
 import { hasAllOf, replayOf } from "./player.ts";
 
 /**
@@ -33,7 +33,7 @@ function hasPlayed(server: RedisMember, { id, played }: Playing): boolean {
 
 /** A snapshot that a server has loaded at its start may be from the middle of a replay. */
 const isLiveCopy = ({ member, redis }: RedisMember): boolean =>
-  redis.linkDownMs !== Number.MAX_SAFE_INTEGER &&
+  !hasNeverReplicated(redis) &&
   !redis.loading &&
   !redis.syncing &&
   !member.pod.orphan &&

@@ -2,19 +2,11 @@
 
 import type { Ended } from "../../../model/archive/restore.ts";
 import type { Address, GroupFacts } from "../../../model/facts.ts";
-import {
-  highestEpoch,
-  majorityAnswers,
-  monitoring,
-  type RedisMember,
-  redisUp,
-  sameAddress,
-  sentinelsInTilt,
-  sentinelsUp,
-} from "../../../model/members.ts";
-import type { Action, PromoteAction } from "../../../model/plan.ts";
+import { majorityAnswers, monitoring, type RedisMember, redisUp, sameAddress, sentinelsInTilt } from "../../../model/members.ts";
+import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { type Context, type Step, waiting } from "../policy.ts";
+import { promotion } from "../promotion/plan.ts";
 
 export const unmonitor = (facts: GroupFacts): Action[] =>
   [...monitoring(facts), ...sentinelsInTilt(facts)].map(({ member }) => ({ kind: "unmonitor", member }));
@@ -33,23 +25,12 @@ export const replicate = (servers: readonly RedisMember[], from: Address, discon
   );
 
 /** Promotes `master`. One patch then moves the Service and writes the outcome. */
-export function end({ facts, memory }: Context, master: RedisMember, ends: Ended & { readonly message: string }): Step {
+export function end(context: Context, master: RedisMember, ends: Ended & { readonly message: string }): Step {
+  const { facts, memory } = context;
   if (!majorityAnswers(facts)) return waiting(REASON.WaitingForPods, "the restore ends when a majority of the sentinels answers");
-  const promote: PromoteAction = {
-    kind: "promote",
-    cause: "recovery",
-    candidates: [master.member],
-    old: undefined,
-    votes: 0,
-    epoch: highestEpoch(facts) + 1,
-    others: redisUp(facts).flatMap(({ member }) => (member === master.member ? [] : [member])),
-    sentinels: sentinelsUp(facts).map(({ member }) => member),
-    byMonitor: true,
-    reason: ends.step === "done" ? REASON.Restored : REASON.RestoreFailed,
-    message: ends.message,
-    ends,
-  };
-  return { actions: facts.at < memory.promoteNotBefore ? [] : [promote], state: "waiting", stop: true };
+  if (facts.at < memory.promoteNotBefore) return { actions: [], state: "waiting", stop: true };
+  const reason = ends.step === "done" ? REASON.Restored : REASON.RestoreFailed;
+  return promotion(context, { cause: "recovery", candidates: [master], byMonitor: true, reason, message: ends.message, ends });
 }
 
 /** Adds the refusal of a request to a step. */

@@ -4,7 +4,7 @@ import type { Restoration } from "../../../model/archive/restore.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import { type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
-import { newestRevision, priorityOf, willStay } from "../failover/successor.ts";
+import { newestRevision, priorityOf, willStay } from "../promotion/successor.ts";
 import { bestBy, order } from "./steps.ts";
 
 /** The player becomes the master. The newest revision comes first, because a user may have corrected the source in it. */

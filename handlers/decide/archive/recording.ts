@@ -7,8 +7,8 @@ import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { hasCopy } from "../../../model/servers/data-state.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { newestRevision, willStay } from "../failover/successor.ts";
 import { NOTHING, type Policy } from "../policy.ts";
+import { newestRevision, willStay } from "../promotion/successor.ts";
 import { minReplicasOf } from "../rules/min-replicas.ts";
 import { bestBy, order, sourceName, timeText, toSeeLog } from "./steps.ts";
 

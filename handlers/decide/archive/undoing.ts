@@ -6,9 +6,9 @@ import { missedAnswer, type RedisMember, redisMembers, redisUp, sameAddress } fr
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
+import { rankForRecovery } from "../data/rank.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
-import { rankForRecovery } from "../recovery/rank-for-recovery.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
 import { contentOf } from "./content.ts";
 import { end, refusing, replicate } from "./masterless.ts";
 import { choosePlayer, playedBy, playerOf } from "./player.ts";

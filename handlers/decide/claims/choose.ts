@@ -1,5 +1,6 @@
 /** Chooses the best claims of a pool for the pods that wait, by ordered criteria (docs/design/data.md). Pure. */
 
+import type { PoolFact } from "../../../model/facts.ts";
 import { MAX_CLAIMS } from "../../../model/volumes/pool.ts";
 import type { NodeFact } from "../../../model/workloads/nodes.ts";
 import { hasMaster, type PoolPod, type PoolState } from "./state.ts";
@@ -45,6 +46,10 @@ const perhapsRestored: Criterion = (claim, { state }) => {
   return !hasMaster(state) && mayBeRestored && claim === state.pool.original ? 0 : 1;
 };
 
+/** People back the original up by its name. One that they have replaced may have their data, which a full sync would overwrite. */
+const original: Criterion = (claim, { state }) =>
+  hasMaster(state) && claim === state.pool.original && isReachable(state, claim) && !state.pool.record.replaced ? 0 : 1;
+
 /** Beside a running master, any claim will do: its pod copies the data. */
 const currentDataInOutage: Criterion = (claim, { state, current }) => (hasMaster(state) || current.includes(claim) ? 0 : 1);
 
@@ -68,6 +73,7 @@ const CRITERIA: readonly Criterion[] = [
   detached,
   perhapsRestored,
   currentDataInOutage,
+  original,
   alreadyScheduled,
   leastCrowded,
 ];
@@ -129,3 +135,16 @@ function nodesFor({ allowed, reach }: PoolState, claim: string): NodeFact[] {
 /** Whether a new pod could start with this claim. A volume that is bound to no node or zone always counts. */
 export const isReachable = (state: PoolState, claim: string): boolean =>
   !state.reach.has(claim) || nodesFor(state, claim).length > 0;
+
+/** Whether the original is a PVC that no server has, or only one on a lost node. */
+export const isOriginalIdle = ({ pool, poolPods }: Pick<PoolState, "pool" | "poolPods">): boolean =>
+  pool.claims.has(pool.original) &&
+  !poolPods.some(({ claim, kind, phase }) => claim === pool.original && kind !== "foreign" && phase !== "lost");
+
+export function nodesForIdleOriginal(state: PoolState): PoolFact["idle"] {
+  const { pool, poolPods, reach } = state;
+  if (!isOriginalIdle(state)) return undefined;
+  const isHeld = poolPods.some(({ claim, phase }) => claim === pool.original && phase === "lost");
+  if (isHeld || pool.claims.get(pool.original)?.metadata?.deletionTimestamp !== undefined) return [];
+  return reach.has(pool.original) ? nodesFor(state, pool.original).map(({ name }) => name) : "anywhere";
+}

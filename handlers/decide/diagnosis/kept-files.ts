@@ -21,7 +21,9 @@ function mayHaveMore(member: MemberFact, keptAt: number, { masterService }: Grou
   const successors = [record, ...history].filter((_, index) => history[index]?.volume === member.pod.volume);
   const loss = successors.find((one) => Date.parse(one?.since ?? "") < keptAt + LOSSES.clockSkewMs)?.losses?.at(-1);
   const report = lastAnswer(member)?.report;
-  if (loss?.kind === "nothing") return false;
+  if (report?.origin?.kind === "copied") return true;
+  // A replica keeps its files after a crash only in case somebody has replaced them.
+  if (loss?.kind === "nothing" || (history.length > 0 && successors.length === 0)) return false;
   if (loss?.since === undefined || report?.appendonly !== false) return true;
   const since = Date.parse(loss.since) - LOSSES.clockSkewMs;
   // Only the start after the master's end has seen the snapshot that is kept.
@@ -46,7 +48,7 @@ export const keptFiles: Policy = ({ facts }) => {
   if (kept.length > 0)
     notices.push({
       reason: REASON.FilesKept,
-      message: `the last writes of a former master may be in the files that are kept on ${listed(kept)} (docs/recovery.md#kept-files)`,
+      message: `the last writes of a former master, or a backup, may be in the files that are kept on ${listed(kept)} (docs/recovery.md#kept-files)`,
     });
   return { actions: [], notices };
 };

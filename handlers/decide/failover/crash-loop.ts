@@ -9,10 +9,10 @@ import type { Crashes, Memory } from "../../../model/memory.ts";
 import { PLACEHOLDER } from "../../../model/names.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { type Context, NOTHING, type Policy } from "../policy.ts";
+import { lostMasterOf } from "../promotion/lost-master.ts";
+import { priorityOf } from "../promotion/successor.ts";
 import { refusingWrites } from "../replication/replica-count.ts";
 import { MIN_REPLICAS } from "../rules/min-replicas.ts";
-import { electable } from "./stepped-down.ts";
-import { priorityOf } from "./successor.ts";
 
 /** Notes each process of the recorded master's pod that ends. */
 export function rememberCrashes(facts: GroupFacts, before: Crashes | undefined): Crashes | undefined {
@@ -58,8 +58,7 @@ export const crashLoop: Policy = (context) => {
  */
 function beforeRestart(context: Context, record: MasterRecord): Partial<Memory> | undefined {
   const { restart, crashes } = context.memory;
-  if (restart === undefined || crashes?.ends.has(restart.runId) !== true || electable(context, record).length > 0)
-    return undefined;
+  if (restart === undefined || crashes?.ends.has(restart.runId) !== true || hasElectable(context)) return undefined;
   const earlier: Partial<Memory> = {
     master: { ...restart.master, epoch: record.epoch },
     lostAt: restart.lostAt,
@@ -67,5 +66,7 @@ function beforeRestart(context: Context, record: MasterRecord): Partial<Memory> 
     awaitsRestart: true,
     restart: undefined,
   };
-  return electable({ ...context, memory: { ...context.memory, ...earlier } }, record).length > 0 ? earlier : undefined;
+  return hasElectable({ ...context, memory: { ...context.memory, ...earlier } }) ? earlier : undefined;
 }
+
+const hasElectable = (context: Context): boolean => (lostMasterOf(context)?.electable.length ?? 0) > 0;

@@ -22,39 +22,40 @@ import {
   sentinelsThatRan,
   votingSentinels,
 } from "../../../model/members.ts";
-import type { Memory } from "../../../model/memory.ts";
 import { ANNOTATION, LABEL } from "../../../model/names.ts";
-import { isClaim, REASON } from "../../../model/reasons.ts";
+import type { Action } from "../../../model/plan.ts";
+import { REASON } from "../../../model/reasons.ts";
 import { usesHello } from "../../../model/servers/announcement.ts";
 import { listed } from "../../../model/text/short.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { type Context, NOTHING, type Policy, type Step, waitingForFailover } from "../policy.ts";
+import { toChoose } from "../promotion/choice.ts";
+import { lostMasterOf } from "../promotion/lost-master.ts";
+import { promotion } from "../promotion/plan.ts";
+import { rank, silentCandidates } from "../promotion/successor.ts";
 import { awaitedBeforeVoting, idleSentinels } from "../sentinels/new-voters.ts";
 import { wayOf } from "./attempts.ts";
 import { tooFewVoters, votesNeeded } from "./missing-voters.ts";
-import { toChoose } from "./promote-on-request.ts";
-import { begunPromotions, followsStranger, reasonToReplace } from "./proof.ts";
-import { electable, resignedMaster, waitForLastHistory } from "./stepped-down.ts";
-import { lostHistory, rank, silentCandidates } from "./successor.ts";
+import { followsStranger, reasonToReplace } from "./proof.ts";
+import { waitForLastHistory } from "./stepped-down.ts";
 
 export const failover: Policy = (context): Step => {
   const { facts, found, memory } = context;
-  if (found.kind !== "named") return NOTHING;
-  const record = facts.masterService?.record;
-  if (record === undefined || isClaim(record)) return NOTHING;
+  const lost = lostMasterOf(context);
+  if (found.kind !== "named" || lost === undefined) return NOTHING;
   const watching = votingSentinels(facts, found.address);
   if (watching.length === 0) return NOTHING;
 
-  const replid = lostHistory(memory, record);
-  const begun = begunPromotions(facts, replid);
-  const candidates = rank(facts, begun.length > 0 ? begun : electable(context, record), true);
+  const { replid, begun } = lost;
+  const candidates = rank(facts, begun.length > 0 ? begun : lost.electable, true);
   const why = reasonToReplace(facts, found.member, found.address, begun);
   const elected = electedBySentinel(context);
   if (elected !== undefined) return elected;
   const partitioned = waitForOtherSide(context, found.address);
   if (partitioned !== undefined) return partitioned;
   const [chosen] = candidates;
-  if (why === undefined) return unproven(context, found.member, found.address, chosen);
+  // The policy `resume` has said why a master that has stepped down waits.
+  if (why === undefined) return lost.way === "resume" ? NOTHING : unproven(context, found.member, found.address, chosen);
   if (!facts.leading) return { actions: [], state: "masterless" };
   if (chosen === undefined) return waitForLastHistory(facts, found.member); // or `recover` decides
   const votes = votesNeeded(context, found.address, chosen);
@@ -83,32 +84,20 @@ export const failover: Policy = (context): Step => {
       REASON.WaitingForSentinel,
       `${message}; ${listed(begun.map(({ member }) => nameOf(member)))} was promoted, but redis-ha cannot configure every sentinel now. redis-ha waits until Sentinel names the new master`,
     );
-  return {
-    actions: [
-      {
-        kind: "promote",
-        cause: "failover",
-        candidates: candidates.map(({ member }) => member),
-        old: found.address,
-        votes: byAnnotation ? 0 : votes,
-        epoch: highestEpoch(facts) + 1,
-        others: redisUp(facts)
-          .filter(({ member, redis }) => member !== chosen.member && redis.role === "replica")
-          .map(({ member }) => member),
-        sentinels: watching.map(({ member }) => member),
-        // A hello message normally announces the new master. Use SENTINEL MONITOR instead after failed tries, or with
-        // `promotion: sentinel`. MONITOR must reach every sentinel, because a sentinel that misses it would restore the
-        // old master.
-        ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
-        ...since(memory),
-        reason: REASON.FailedOver,
-        message,
-      },
-    ],
-    notices: [{ reason: REASON.MasterDead, message }],
-    state: "masterless",
-    stop: true,
-  };
+  const step = promotion(context, {
+    cause: "failover",
+    isUrgent: true,
+    candidates,
+    votes: byAnnotation ? 0 : votes,
+    sentinels: watching.map(({ member }) => member),
+    // A hello message normally announces the new master. Use SENTINEL MONITOR instead after failed tries, or with
+    // `promotion: sentinel`. MONITOR must reach every sentinel, because a sentinel that misses it would restore the
+    // old master.
+    ...(allSentinelsWatch && way === "ask" ? { byMonitor: true } : {}),
+    reason: REASON.FailedOver,
+    message,
+  });
+  return { ...step, notices: [{ reason: REASON.MasterDead, message }] };
 };
 
 /**
@@ -132,7 +121,8 @@ const unavailable = (
  * could die before it does.
  * Does nothing while the old master may still take writes. The policies `route` and `fence` handle that case.
  */
-function electedBySentinel({ facts, found, memory }: Context): Step | undefined {
+function electedBySentinel(context: Context): Step | undefined {
+  const { facts, found, memory } = context;
   if (found.kind !== "named" || facts.hint === undefined || mayServe(found.member)) return undefined;
   const { hint } = facts;
   const elected = redisUp(facts).find(
@@ -142,55 +132,25 @@ function electedBySentinel({ facts, found, memory }: Context): Step | undefined 
   const epoch = Math.max(facts.epochHeard, found.epoch + 1);
   const message = `Sentinel elected ${nameOf(elected.member)} in epoch ${epoch}`;
   const reason = REASON.FailoverBySentinel;
-  const pod = elected.member.pod;
+  const sentinels = monitoring(facts).map(({ member }) => member);
+  if (facts.leading && usesHello(facts))
+    return promotion(context, { cause: "failover", isUrgent: true, candidates: [elected], epoch, sentinels, reason, message });
   // The handlers may not announce a master without the Lease, or without the hello. Only update the Service.
-  if (!facts.leading || !usesHello(facts)) {
-    const { replid } = elected.redis;
-    const routed = facts.masterService?.selector[LABEL.instance] === pod.instance;
-    return {
-      actions: routed
-        ? []
-        : [
-            {
-              kind: "route",
-              pod,
-              epoch,
-              reason,
-              replid,
-              recordOnly: false,
-              previous: found.address,
-              cause: message,
-              ...since(memory),
-            },
-          ],
-      state: "masterless",
-      stop: true,
-    };
-  }
-  return {
-    actions: [
-      {
-        kind: "promote",
-        cause: "failover",
-        candidates: [elected.member],
-        old: found.address,
-        votes: 0,
-        epoch,
-        others: redisUp(facts)
-          .filter(({ member, redis }) => member !== elected.member && redis.role === "replica")
-          .map(({ member }) => member),
-        sentinels: monitoring(facts).map(({ member }) => member),
-        ...since(memory),
-        reason,
-        message,
-      },
-    ],
-    state: "masterless",
-    stop: true,
+  const { pod } = elected.member;
+  const route: Action = {
+    kind: "route",
+    pod,
+    epoch,
+    reason,
+    replid: elected.redis.replid,
+    recordOnly: false,
+    previous: found.address,
+    cause: message,
+    ...(memory.lostAt !== undefined && { since: memory.lostAt }),
   };
+  const isRouted = facts.masterService?.selector[LABEL.instance] === pod.instance;
+  return { actions: isRouted ? [] : [route], state: "masterless", stop: true };
 }
-
-const since = ({ lostAt }: Memory): { since?: number } => (lostAt === undefined ? {} : { since: lostAt });
 
 /**
  * Whether the old master may still take writes: it answers as a master, or it is loading and its role is not known yet.
@@ -202,8 +162,6 @@ function mayServe(member: MemberFact | undefined): boolean {
 
 function unproven(context: Context, member: MemberFact | undefined, lost: Address, chosen: RedisMember | undefined): Step {
   const { facts, memory } = context;
-  // The policy `resume` has said why this master waits.
-  if (resignedMaster(context) !== undefined) return NOTHING;
   // Do not report a short silence: a reconnect may still succeed.
   if (lostForMs(facts, memory.lostAt) < FAILOVER.reportMs) return { actions: [], state: "masterless" };
   const name = member === undefined ? lost.ip : nameOf(member);

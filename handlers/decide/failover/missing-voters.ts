@@ -15,8 +15,8 @@ import {
 import { REASON } from "../../../model/reasons.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import type { Context, Step } from "../policy.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
 import { minReplicasOf } from "../rules/min-replicas.ts";
-import { toChoose, toPreview } from "./promote-on-request.ts";
 
 /**
  * The votes that promote `best`: usually a majority. Sentinels forget deleted pods only while there is a master, so

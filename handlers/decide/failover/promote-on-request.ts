@@ -3,22 +3,14 @@
  * confirmed master, this policy promotes that pod and removes the annotation.
  */
 
-import { ADVICE } from "../../../model/advice/catalogue.ts";
-import type { GroupFacts } from "../../../model/facts.ts";
-import { highestEpoch, lastAnswer, missedAnswer, nameOf, redisMembers, redisUp, sentinelsUp } from "../../../model/members.ts";
+import { lastAnswer, missedAnswer, nameOf, redisMembers, redisUp } from "../../../model/members.ts";
 import { REQUEST } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { hasArchiver } from "../../../model/settings/archive-settings.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { listed } from "../../../model/text/short.ts";
 import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
-
-/** Returns the kubectl command that requests a promotion. Messages suggest this command to the user. */
-export const toChoose = ({ group, masterService }: GroupFacts, pod = "POD"): string =>
-  ADVICE.chooseMaster(group.namespace, masterService?.name ?? "", pod).text;
-
-/** Returns the harmless step that a message gives before `toChoose`. */
-export const toPreview = ({ group }: GroupFacts, pod = "POD"): string => ADVICE.previewChoice(group, pod).text;
+import { promotion } from "../promotion/plan.ts";
 
 export const promoteOnRequest: Policy = (context): Step => {
   const { facts, found } = context;
@@ -52,28 +44,9 @@ export const promoteOnRequest: Policy = (context): Step => {
   }
   if (chosen.redis.loading) return NOTHING;
   const message = `${nameOf(chosen.member)} becomes master because a user chose this pod (${plural(chosen.redis.keys, "key")}, offset ${chosen.redis.offset})`;
-  return {
-    actions: [
-      {
-        kind: "promote",
-        cause: "person",
-        candidates: [chosen.member],
-        old: found.kind === "named" ? found.address : undefined,
-        votes: 0,
-        epoch: highestEpoch(facts) + 1,
-        others: redisUp(facts)
-          .filter(({ member }) => member !== chosen.member)
-          .map(({ member }) => member),
-        sentinels: sentinelsUp(facts).map(({ member }) => member),
-        reason: REASON.PromotedByPerson,
-        message,
-      },
-      // The patch that moves the Service removes the request.
-      { kind: "mark-service", halted: undefined, clearRequests: [] },
-    ],
-    state: "waiting",
-    stop: true,
-  };
+  const step = promotion(context, { cause: "person", candidates: [chosen], reason: REASON.PromotedByPerson, message });
+  // The patch that moves the Service removes the request.
+  return { ...step, actions: [...step.actions, { kind: "mark-service", halted: undefined, clearRequests: [] }] };
 };
 
 function clear({ facts }: Context): Step {

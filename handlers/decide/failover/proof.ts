@@ -7,7 +7,6 @@ import { PLAYER } from "../../../model/archive/archiver.ts";
 import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   addressOf,
-  hasReplid,
   hasResigned,
   majority,
   monitoring,
@@ -111,19 +110,6 @@ export function followsStranger(facts: GroupFacts, member: MemberFact | undefine
 
 function isFollowingMember(facts: GroupFacts, master: { ip: string; port: number } | undefined): boolean {
   return master !== undefined && facts.members.some(({ pod }) => pod.ip === master.ip);
-}
-
-/**
- * Returns the servers whose promotion was interrupted, for example because redis-ha ended right after REPLICAOF NO ONE.
- * The policy `failover` finishes that promotion. A master without the lost master's replication ID does not count: it
- * is an old master that came back.
- * @param replid the replication ID of the lost master. If it is "", the IDs are not compared
- */
-export function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
-  return redisUp(facts).filter(
-    ({ redis, member }) =>
-      redis.role === "master" && !redis.loading && !member.pod.orphan && (replid === "" || hasReplid(redis, replid)),
-  );
 }
 
 /**

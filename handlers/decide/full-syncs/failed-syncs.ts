@@ -11,9 +11,9 @@ import { REASON } from "../../../model/reasons.ts";
 import { canFollow } from "../../../model/servers/rdb-format.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { whyCopyFails } from "../diagnosis/stalls.ts";
-import { handoverCandidates } from "../failover/successor.ts";
 import type { FoundMaster } from "../find-master.ts";
 import { NOTHING, type Policy } from "../policy.ts";
+import { handoverCandidates } from "../promotion/successor.ts";
 
 /**
  * The policy reports a replica only after this many failed full syncs. A replica retries every second. A few failures

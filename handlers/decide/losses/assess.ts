@@ -9,9 +9,11 @@ import { appendfsyncOf } from "../../../model/servers/data-state.ts";
 import type { Change, LossMemory, Share } from "../../../model/servers/loss-memory.ts";
 import type { Loss } from "../../../model/status/master-record.ts";
 import { LOSSES } from "../../../model/timing.ts";
+import { dataTime, hasOnlyFiles, isEmptied, isRepaired } from "../data/files.ts";
+import { hasLastMastersFiles, hasLastWrite, isLastMaster, unlessReplaced } from "../data/last-master.ts";
+import { includes, NO_OFFSET, positionOf, reachIn } from "../data/position.ts";
 import type { FoundMaster } from "../find-master.ts";
 import { hasFilesPutBack } from "../recovery/put-back.ts";
-import * as files from "../recovery/rank-for-recovery.ts";
 import { isHeld } from "../rules/hold.ts";
 import { withMark, writesEndOf } from "./marks.ts";
 
@@ -53,14 +55,14 @@ function vacancyOf(facts: GroupFacts, { losses, master }: Memory): LossMemory["v
 
 function shareOf(server: RedisMember, facts: GroupFacts, recorded: MasterRecord, master: Memory["master"]): Share {
   const { replid, offset, keys, report } = server.redis;
-  if (!files.hasOnlyFiles(server) || (keys === 0 && !files.isEmptied(server))) return { replid, offset, keys };
-  const share = { replid, offset, keys, filesAt: report?.origin?.writtenAt ?? files.dataTime(server) };
-  if (hasFilesPutBack(facts, server) || files.isRepaired(server)) return share;
-  const record = files.unlessReplaced(facts, recorded);
-  if (files.hasLastWrite(server, record)) return { ...share, lacksMs: 0 };
+  if (!hasOnlyFiles(server) || (keys === 0 && !isEmptied(server))) return { replid, offset, keys };
+  const share = { replid, offset, keys, filesAt: report?.origin?.writtenAt ?? dataTime(server) };
+  if (hasFilesPutBack(facts, server) || isRepaired(server)) return share;
+  const record = unlessReplaced(facts, recorded);
+  if (hasLastWrite(server, record)) return { ...share, lacksMs: 0 };
   // The file of a master that took no write is older than its promotion, and complete all the same.
-  const wasComplete = master?.uid === record.uid && master.appendfsync !== undefined && files.isLastMaster(server, record);
-  if (report?.appendonly !== true || !(wasComplete || files.hasLastMastersFiles(server, record))) return share;
+  const wasComplete = master?.uid === record.uid && master.appendfsync !== undefined && isLastMaster(server, record);
+  if (report?.appendonly !== true || !(wasComplete || hasLastMastersFiles(server, record))) return share;
   const policy = master?.appendfsync ?? appendfsyncOf(server.redis);
   return { ...share, lacksMs: policy === "always" ? 0 : LOSSES.unsyncedMs[policy === "everysec" ? policy : "no"] };
 }
@@ -75,11 +77,9 @@ function changeTo(
   if (losses.record === undefined) return undefined;
   const { marks, copiedAt = Number.POSITIVE_INFINITY, wasEmpty, vacancy, record: former } = losses;
   const seen = vacancy?.shares.get(redis.runId);
-  const atPromotion = { replid: redis.replid2, offset: (redis.secondOffset ?? 0) - 1 };
-  const cut = [atPromotion, seen].find((place) => marks.some(({ replid }) => replid === place?.replid));
+  const cut = [positionOf(redis).fork, seen].find((place) => marks.some(({ replid }) => replid === place?.replid));
   const isEmpty = (seen ?? redis).keys === 0;
-  const kept =
-    wasEmpty && isEmpty ? marks.at(-1) : marks.findLast((one) => one.replid === cut?.replid && one.offset <= cut.offset);
+  const kept = wasEmpty && isEmpty ? marks.at(-1) : marks.findLast((one) => cut !== undefined && includes(cut, one));
   const wallTimeOf = (at: number): number => facts.wallTime - (facts.at - at);
   const endedAt = master === undefined ? undefined : wallTimeOf(vacancy?.endedAt ?? facts.at);
   // A server that has restarted gets no new record, so the answer for its first start would stand.
@@ -105,7 +105,7 @@ function boundOf(
   const { lacksMs, filesAt, offset = Number.POSITIVE_INFINITY } = share ?? {};
   if (lacksMs !== undefined) return lacksMs === 0 ? { kind: "nothing" } : { kind: "bounded", lastMs: lacksMs };
   const since = keptUntil ?? (filesAt && Math.min(filesAt - LOSSES.unsyncedMs.everysec, copiedAt));
-  if (since === undefined) return offset <= files.NO_OFFSET ? { kind: "all" } : undefined;
+  if (since === undefined) return offset <= NO_OFFSET ? { kind: "all" } : undefined;
   const lastMs = endedAt && Math.max(1, Math.ceil(endedAt - since));
   return { kind: "bounded", since: new Date(since).toISOString(), lastMs };
 }
@@ -123,8 +123,7 @@ function withFormerMaster(change: Change, facts: GroupFacts): Change {
   if (cut === undefined || redis === undefined || redis.loading || (redis.role === "master" && !isHeld(redis))) return change;
   const settled = { ...change, formerRunId: undefined };
   // A partial resync makes the former ID the second one. A full sync leaves no trace of it.
-  const ofResync = redis.replid2 === cut.replid ? (redis.secondOffset ?? 0) - 1 : undefined;
-  const end = redis.replid === cut.replid ? writesEndOf(redis) : ofResync;
+  const end = redis.replid === cut.replid ? writesEndOf(redis) : reachIn(positionOf(redis), cut.replid);
   if (end === undefined) return settled;
   if (end <= cut.offset) return { ...settled, loss: { kind: "nothing", at: loss.at, runId: loss.runId } };
   // It may have taken writes until now.

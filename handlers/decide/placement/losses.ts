@@ -8,7 +8,7 @@ import type { GuardReport } from "../../../model/servers/guard.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
 import { type NodeFact, type Nodes, SERVER_TAINTS } from "../../../model/workloads/nodes.ts";
 import type { Move } from "../../../model/workloads/survival.ts";
-import { priorityOf } from "../failover/successor.ts";
+import { priorityOf } from "../promotion/successor.ts";
 
 /** A pod, its place, and what it gives to the group now. */
 export interface Placed {

@@ -9,7 +9,7 @@ import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON, type Reason } from "../../../model/reasons.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { SPREAD } from "../../../model/timing.ts";
-import { type Move, REASON_OF, type SpreadMemory, type Survival } from "../../../model/workloads/survival.ts";
+import { type Move, type MoveRecord, REASON_OF, type SpreadMemory, type Survival } from "../../../model/workloads/survival.ts";
 import { awaitsWork } from "../diagnosis/long-work.ts";
 import { type Context, NOTHING, type Policy } from "../policy.ts";
 import { helpfulMoves, type Layout, layoutOf, shortfall, works } from "./losses.ts";
@@ -57,10 +57,10 @@ export const spread: Policy = (context) => {
   };
 };
 
-const isWhole = ({ pods }: Layout): boolean => pods.every((one) => works(one) && !one.pod.terminating && !one.pod.orphan);
+export const isWhole = ({ pods }: Layout): boolean => pods.every((one) => works(one) && !one.pod.terminating && !one.pod.orphan);
 
 /** Whether a workload has pods of two templates, as in a roll-out. */
-function isMixed({ pods }: Layout): boolean {
+export function isMixed({ pods }: Layout): boolean {
   // A pod is named WORKLOAD-HASH-RANDOM or WORKLOAD-ORDINAL.
   const workloads = Map.groupBy(pods, ({ pod }) => pod.name.replace(`-${pod.revision}-`, "-").replace(/[^-]*$/, ""));
   return [...workloads.values()].some((same) => same.some(({ pod }) => pod.revision !== same[0]?.pod.revision));
@@ -89,25 +89,30 @@ function nextMove(context: Context, layout: Layout, { moves, movesSince, asked }
   if (!isWhole(layout)) return { remedy: ADVICE.waitBeforeMove().text };
   if (moves.length === 0) return {};
   const soon = { moving: true, remedy: ADVICE.waitForMove().text };
-  const { times = [], tries = 0 } = facts.masterService?.moves ?? {};
+  const { times = [] } = facts.masterService?.moves ?? {};
   // The watch may show the record before it shows the eviction.
   if (Math.abs(facts.wallTime - (times[0] ?? 0)) < SPREAD.calmMs) return soon;
   const whyNotNow = turnedOff(facts) ?? otherWork(context, layout, settled) ?? backOff(facts);
   if (whyNotNow !== undefined) return { remedy: whyNotNow };
   if (!settled || facts.at - movesSince < SPREAD.calmMs) return soon;
-  // Without a spare replica, the eviction itself would stop the writes.
-  if (layout.pods.filter(({ hasData }) => hasData).length - 2 < layout.replicas) return { remedy: ADVICE.allowMove().text };
+  if (!hasSpareReplica(layout)) return { remedy: ADVICE.allowMove().text };
   const check = asked === moves ? facts.placement?.check : undefined;
   if (check !== undefined && "obstacle" in check) return { asked: moves, remedy: check.obstacle };
   const pod = layout.pods.find((one) => one.pod.uid === check?.uid)?.pod;
   if (check === undefined || pod === undefined) return { ...soon, asked: moves };
-  const record = {
-    times: [facts.wallTime, ...times].slice(0, SPREAD.limit.moves),
-    tries: tries + 1,
-    shortfall: shortfall(layout),
-  };
+  const record = withMove(facts, shortfall(layout));
   const message = `evicted pod ${pod.name} from node ${pod.node} to spread the group: node ${check.to} has room for it`;
   return { ...soon, asked: moves, action: { kind: "evict", pod, record, message } };
+}
+
+/** Without one, an eviction would stop the writes. */
+export const hasSpareReplica = ({ pods, replicas }: Layout): boolean =>
+  pods.filter(({ hasData }) => hasData).length - 2 >= replicas;
+
+/** The record after one more move, which has not helped yet. */
+export function withMove({ masterService, wallTime }: GroupFacts, shortfall: number): MoveRecord {
+  const { times = [], tries = 0 } = masterService?.moves ?? {};
+  return { times: [wallTime, ...times].slice(0, SPREAD.limit.moves), tries: tries + 1, shortfall };
 }
 
 function turnedOff({ placement, members }: GroupFacts): string | undefined {
@@ -116,7 +121,7 @@ function turnedOff({ placement, members }: GroupFacts): string | undefined {
   return members.some(({ pod }) => pod.settings.spread === "none") ? `${byHand} ${ANNOTATION.spread} is none` : undefined;
 }
 
-function otherWork({ facts, notices = [] }: Context, layout: Layout, settled: boolean): string | undefined {
+export function otherWork({ facts, notices = [] }: Context, layout: Layout, settled: boolean): string | undefined {
   const { masterService: service, outsiders, failedCreate } = facts;
   const isAsked = service === undefined || Object.keys(service.requests).length > 0 || isRunning(service.restoration);
   const warning = notices.find(({ reason }) => UNSAFE.has(reason));
@@ -132,7 +137,7 @@ function otherWork({ facts, notices = [] }: Context, layout: Layout, settled: bo
   return first && `${first[1]}. Until then redis-ha moves no pod`;
 }
 
-function backOff({ masterService, wallTime }: GroupFacts): string | undefined {
+export function backOff({ masterService, wallTime }: GroupFacts): string | undefined {
   const { times = [], tries = 0 } = masterService?.moves ?? {};
   const isWithin = (at: number | undefined, ms: number): boolean => at !== undefined && Math.abs(wallTime - at) < ms;
   const { first, factor, most } = SPREAD.backOffMs;

@@ -1,33 +1,21 @@
 /** Chooses the first master of a new group: exactly one, in whatever order the pods start. */
 
 import type { MemberFact, PodFact } from "../../../model/facts.ts";
-import {
-  firstMasterMessage,
-  highestEpoch,
-  nameOf,
-  type RedisMember,
-  redisMembers,
-  redisUp,
-  sentinelsUp,
-} from "../../../model/members.ts";
+import { firstMasterMessage, nameOf, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP } from "../../../model/timing.ts";
 import { vitalNodes } from "../../../model/workloads/nodes.ts";
 import { placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
 import { CHECKS_OUTSIDERS } from "../adoption/adopt.ts";
-import { start } from "../archive/start.ts";
-import { startCandidateOf } from "../archive/start-sources.ts";
+import { hasUnloadedFiles, isLateWithData, unloadedFilesMessage } from "../data/files.ts";
+import { hasData, rankForRecovery } from "../data/rank.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
+import { promotion } from "../promotion/plan.ts";
+import { withFirstData } from "./first-data.ts";
+import { startCandidateOf } from "./first-data-sources.ts";
 import { awaitedClaim, newestClaim, withoutOldClaims } from "./newest-claim.ts";
 import { bestPutBack } from "./put-back.ts";
-import {
-  hasUnloadedFiles,
-  isLateWithData,
-  provesKeysDeleted,
-  rankForRecovery,
-  unloadedFilesMessage,
-} from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
 /**
@@ -54,10 +42,10 @@ export const bootstrap: Policy = (context): Step => {
   const dataSomewhere = up.some(({ redis }) => redis.keys > 0);
   const unread = dataSomewhere ? undefined : up.find(hasUnloadedFiles);
   if (unread !== undefined) return waiting(REASON.WaitingForPods, unloadedFilesMessage(unread.member.pod.name));
-  const mayStartEmpty = !dataSomewhere || up.some((one) => provesKeysDeleted(one, up, undefined));
+  const mayStartEmpty = !dataSomewhere || up.some((one) => one.redis.keys === 0 && hasData(one, up, undefined));
   if (mayStartEmpty && facts.furtherOutsiders === "unread") return waiting(REASON.WaitingForPods, CHECKS_OUTSIDERS);
   // Choose again if the claimed pod is empty and another pod has started with data.
-  const isClaimedEmpty = claimed !== undefined && !hasData(claimed, up) && dataSomewhere;
+  const isClaimedEmpty = claimed !== undefined && !hasData(claimed, up, undefined) && dataSomewhere;
   if (claimed !== undefined && !isClaimedEmpty) return promoteFirst(context, claimed);
   const stillThere =
     claim !== undefined && facts.members.some(({ pod }) => pod.uid === claim.uid && !pod.terminating && !pod.ended);
@@ -65,7 +53,7 @@ export const bootstrap: Policy = (context): Step => {
     return waiting(REASON.WaitingForPods, `the chosen first master ${claim.pod} does not answer yet`);
   }
 
-  const masters = up.filter((one) => one.redis.role === "master" && (hasData(one, up) || !dataSomewhere));
+  const masters = up.filter((one) => one.redis.role === "master" && (hasData(one, up, undefined) || !dataSomewhere));
   const waitedMs = facts.at - memory.firstSeenAt;
   const awaited = masters.length === 0 && redisUp(facts).length > 0 ? awaitedClaim(facts, up) : undefined;
   if (awaited !== undefined) return waiting(REASON.WaitingForPods, awaited);
@@ -80,15 +68,12 @@ export const bootstrap: Policy = (context): Step => {
   const freshest = rankForRecovery(masters, undefined)[0] ?? newest ?? chooseFirst(context, up, waitedMs);
   if (freshest === undefined) return waiting(REASON.WaitingForPods, whyNot(redisMembers(facts)));
   const choice = bestPutBack(facts) ?? freshest;
-  return start(context, startCandidateOf(facts, choice), {
+  return withFirstData(context, startCandidateOf(facts, choice), {
     actions: [{ kind: "claim", pod: choice.member.pod }],
     state: "waiting",
     stop: true,
   });
 };
-
-const hasData = (one: RedisMember, up: readonly RedisMember[]): boolean =>
-  one.redis.keys > 0 || provesKeysDeleted(one, up, undefined);
 
 /**
  * Chooses the pod with the best data, whatever its configured role. If all pods are empty, chooses by role and age.
@@ -96,7 +81,7 @@ const hasData = (one: RedisMember, up: readonly RedisMember[]): boolean =>
  */
 function chooseFirst({ facts }: Context, up: readonly RedisMember[], waitedMs: number): RedisMember | undefined {
   const members = redisMembers(facts);
-  const withData = up.filter((one) => hasData(one, up) && !one.member.pod.terminating);
+  const withData = up.filter((one) => hasData(one, up, undefined) && !one.member.pod.terminating);
   if (withData.length > 0) {
     // Data without a master record means that the Service was deleted. Wait for the pods that are not up yet, because
     // they may have fresher data.
@@ -132,27 +117,9 @@ function nextMayCome({ facts }: Context, up: readonly RedisMember[]): boolean {
   return redisMembers(facts).some(({ pod }) => facts.wallTime - pod.createdAt < BOOTSTRAP.nextPodMs);
 }
 
-function promoteFirst({ facts }: Context, chosen: RedisMember): Step {
-  return {
-    actions: [
-      {
-        kind: "promote",
-        cause: "bootstrap",
-        candidates: [chosen.member],
-        old: undefined,
-        votes: 0,
-        epoch: highestEpoch(facts),
-        others: redisUp(facts)
-          .filter(({ member, redis }) => member !== chosen.member && redis.role === "replica")
-          .map(({ member }) => member),
-        sentinels: sentinelsUp(facts).map(({ member }) => member),
-        reason: REASON.Bootstrapped,
-        message: firstMasterMessage(chosen.member.pod),
-      },
-    ],
-    state: "waiting",
-    stop: true,
-  };
+function promoteFirst(context: Context, chosen: RedisMember): Step {
+  const message = firstMasterMessage(chosen.member.pod);
+  return promotion(context, { cause: "bootstrap", candidates: [chosen], reason: REASON.Bootstrapped, message });
 }
 
 function whyNot(members: readonly MemberFact[]): string {

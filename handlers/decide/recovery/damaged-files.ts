@@ -6,9 +6,9 @@ import { redisMembers, redisUp } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { RECOVERY } from "../../../model/timing.ts";
+import { isRepaired } from "../data/files.ts";
 import { halted, NOTHING, type Policy } from "../policy.ts";
 import { type Damage, damageOf, repairRequest } from "./damage.ts";
-import { isRepaired } from "./rank-for-recovery.ts";
 
 /** The boot script checks the files after a start has failed, so its report ends the second start. */
 const STARTS_FOR_REPORT = 2;

@@ -2,12 +2,12 @@
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { isInline } from "../../../model/volumes/pool.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
-import { electable } from "../failover/stepped-down.ts";
+import { hasLastWrite, unlessReplaced } from "../data/last-master.ts";
 import { halted, type Step } from "../policy.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
+import { lostMasterOf } from "../promotion/lost-master.ts";
 import { lastVolume, type RankedOutage } from "./outage.ts";
 import { areRestoredTogether } from "./put-back.ts";
-import { hasLastWrite, unlessReplaced } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
 /** Whether the group waits for the last master's volume without a time limit. */
@@ -19,7 +19,7 @@ export function needsLastVolume(ranked: RankedOutage): boolean {
   if (facts.pool !== undefined) return false;
   if (up.every(({ redis }) => !redis.saves || redis.report?.outsideVolume !== undefined)) return false;
   // A replica that followed the master until its end is what a failover would promote.
-  if (hasLastWrite(best, record) || electable(ranked, record).length > 0) return false;
+  if (hasLastWrite(best, record) || lostMasterOf(ranked)?.electable.length) return false;
   const { claims } = facts;
   if (claims === undefined || isInline(volume)) return true;
   const claim = claims.find(({ name }) => name === volume);

@@ -3,11 +3,11 @@
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, PoolFact } from "../../../model/facts.ts";
 import { ifRead } from "../../../model/lookup.ts";
-import type { RedisMember } from "../../../model/members.ts";
+import { hasNeverReplicated, type RedisMember } from "../../../model/members.ts";
 import { isSibling } from "../../../model/volumes/pool.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
+import { isRepaired } from "../data/files.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
 import { passedOverForRepair } from "./damaged-files.ts";
-import { isRepaired } from "./rank-for-recovery.ts";
 
 export const knownPool = ({ pool }: GroupFacts): PoolFact | undefined => ifRead(pool);
 
@@ -35,8 +35,7 @@ export function awaitedClaim(facts: GroupFacts, up: readonly RedisMember[]): str
 export function withoutOldClaims(facts: GroupFacts, servers: readonly RedisMember[]): readonly RedisMember[] {
   const { current = [] } = knownPool(facts) ?? {};
   const newer = [...current, facts.masterService?.record?.volume, undefined];
-  const isOld = ({ member, redis }: RedisMember): boolean =>
-    !newer.includes(member.pod.volume) && redis.role === "replica" && redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+  const isOld = ({ member, redis }: RedisMember): boolean => !newer.includes(member.pod.volume) && hasNeverReplicated(redis);
   return current.length === 0 ? servers : servers.filter((one) => !isOld(one) || isRepaired(one));
 }
 

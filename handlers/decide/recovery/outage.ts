@@ -3,25 +3,29 @@ import type { GroupFacts, MasterRecord, MemberFact } from "../../../model/facts.
 import { couldChooseForMs, nameOf, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
+import {
+  fileTime,
+  hasOnlyFiles,
+  hasUnloadedFiles,
+  isEmptied,
+  isRepaired,
+  mayHoldKeys,
+  unloadedFilesMessage,
+} from "../data/files.ts";
+import {
+  hasLastMastersFiles,
+  hasRecordedId,
+  isLastMaster,
+  positionOfVolume,
+  predatesPromotion,
+  unlessReplaced,
+} from "../data/last-master.ts";
+import { compare, positionOf } from "../data/position.ts";
+import { hasData, rankForRecovery } from "../data/rank.ts";
 import type { Context } from "../policy.ts";
 import { passedOverForRepair, repairableData } from "./damaged-files.ts";
 import { withoutOldClaims } from "./newest-claim.ts";
 import { bestPutBack } from "./put-back.ts";
-import {
-  fileTime,
-  hasLastMastersFiles,
-  hasMoreWritesOfLastMaster,
-  hasOnlyFiles,
-  hasUnloadedFiles,
-  isEmptied,
-  isLastMaster,
-  isRepaired,
-  mayHoldKeys,
-  provesKeysDeleted,
-  rankForRecovery,
-  unlessReplaced,
-  unloadedFilesMessage,
-} from "./rank-for-recovery.ts";
 
 export interface TotalOutage extends Context {
   readonly record: MasterRecord;
@@ -128,8 +132,14 @@ function missingDataOf({ facts, up, record }: TotalOutage, { lastMasters, missin
  * orphan is master only briefly: the replicas copy its data, and `handover` then promotes one of them.
  */
 function orphansWithMoreData(facts: GroupFacts, up: readonly RedisMember[], record: MasterRecord): RedisMember[] {
-  const hasMore = (orphan: RedisMember): boolean =>
-    up.every((one) => one.redis.keys === 0 || hasMoreWritesOfLastMaster(orphan, one, record));
-  const hasData = (orphan: RedisMember): boolean => orphan.redis.keys > 0 || provesKeysDeleted(orphan, up, record);
-  return redisUp(facts).filter((one) => one.member.pod.orphan && hasData(one) && !one.redis.loading && hasMore(one));
+  const hasMore = (orphan: RedisMember, one: RedisMember): boolean =>
+    hasRecordedId(orphan, record) &&
+    (predatesPromotion(one, record) || compare(positionOf(orphan.redis), positionOfVolume(one, record)) === "newer");
+  return redisUp(facts).filter(
+    (orphan) =>
+      orphan.member.pod.orphan &&
+      !orphan.redis.loading &&
+      hasData(orphan, up, record) &&
+      up.every((one) => one.redis.keys === 0 || hasMore(orphan, one)),
+  );
 }

@@ -3,22 +3,14 @@
  * relate to the data of the other volumes (docs/design/data.md, "Data that was put back"). Pure.
  */
 import type { GroupFacts } from "../../../model/facts.ts";
-import { hasReplid, lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";
+import { hasNeverReplicated, hasReplid, lastMasterOf, type RedisMember, redisUp } from "../../../model/members.ts";
 import { RECOVERY } from "../../../model/timing.ts";
 import { contentOf } from "../archive/content.ts";
+import { fileTime, hasTimesOfCopy, isEmptied } from "../data/files.ts";
+import { isLastMaster, unlessReplaced } from "../data/last-master.ts";
+import { includes, NO_OFFSET, positionOf, supersedes } from "../data/position.ts";
+import { rankForRecovery } from "../data/rank.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
-import {
-  fileTime,
-  hasLaterData,
-  hasOnlyFiles,
-  hasTimesOfCopy,
-  isEmptied,
-  isLastMaster,
-  isRepaired,
-  NO_OFFSET,
-  rankForRecovery,
-  unlessReplaced,
-} from "./rank-for-recovery.ts";
 
 /** Whether the last master's pod is gone, as after a scale to 0. After a power cut or a crash it is still there. */
 export const wasStopped = (facts: GroupFacts): boolean => !facts.members.some(({ pod }) => pod.uid === lastMasterOf(facts)?.uid);
@@ -58,9 +50,20 @@ export function joinedAt(facts: GroupFacts, volume: string): number {
   return Math.max(promotedAt, joined?.get(volume) ?? 0);
 }
 
+/** Whether the volume has run beside a master after the stop that left its files. Its whole folder was then put back. */
+function isOfEarlierStop(facts: GroupFacts, { redis }: RedisMember, volume: string): boolean {
+  const record = lastMasterOf(facts);
+  const wasCurrent = volume === record?.volume || knownPool(facts)?.current.includes(volume) === true;
+  const ranAt = wasCurrent ? joinedAt(facts, volume) : (facts.masterService?.joined?.get(volume) ?? 0);
+  return (redis.report?.stoppedAt ?? ranAt) + RECOVERY.sameStopMs < ranAt;
+}
+
 export function hasFilesPutBack(facts: GroupFacts, server: RedisMember): boolean {
   const { volume } = server.member.pod;
-  return volume !== undefined && Math.max(copiedAt(facts, server), boundAt(facts, server)) > joinedAt(facts, volume);
+  if (volume === undefined) return false;
+  return (
+    isOfEarlierStop(facts, server, volume) || Math.max(copiedAt(facts, server), boundAt(facts, server)) > joinedAt(facts, volume)
+  );
 }
 
 /** Whether all PVCs are newer than the master record, as after the restore of a namespace. That record then fits their data. */
@@ -80,7 +83,7 @@ function putBackServers(facts: GroupFacts): RedisMember[] {
   const putBack = up.filter((one) => one.redis.keys > 0 && hasFilesPutBack(facts, one) && contentOf(facts, one) !== "partial");
   // One of them is a master already if its promotion was interrupted.
   const hasOnlyLoaded = (one: RedisMember): boolean =>
-    one.redis.role === "master" ? putBack.includes(one) : one.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+    one.redis.role === "master" ? putBack.includes(one) : hasNeverReplicated(one.redis);
   return up.every(hasOnlyLoaded) ? putBack : [];
 }
 
@@ -93,35 +96,22 @@ export function bestPutBack(facts: GroupFacts): RedisMember | undefined {
 
 /** Whether `own` has something that a start with `putBack` may undo: other keys, or the deletion of these very keys. */
 function contradicts(own: RedisMember, putBack: RedisMember): boolean {
-  if (own.redis.keys === 0) return isEmptied(own) && hasLaterData(own, putBack);
-  const isSameState = own.redis.replid === putBack.redis.replid && own.redis.offset === putBack.redis.offset;
-  return !isSameState && !hasLaterData(putBack, own);
+  const [ofOwn, ofPutBack] = [positionOf(own.redis), positionOf(putBack.redis)];
+  return own.redis.keys === 0 ? isEmptied(own) && supersedes(ofOwn, ofPutBack) : !includes(ofPutBack, ofOwn);
 }
 
 /** Whether only file times say that `empty` is later than `other`, whose keys may never have been the group's. */
 function isEmptiedByGuess(facts: GroupFacts, empty: RedisMember, other: RedisMember): boolean {
-  if (other.redis.keys === 0 || other.member.pod.volume === undefined || hasLaterData(empty, other)) return false;
+  if (
+    other.redis.keys === 0 ||
+    other.member.pod.volume === undefined ||
+    supersedes(positionOf(empty.redis), positionOf(other.redis))
+  )
+    return false;
   if (boundAt(facts, other) > 0) return wasStopped(facts);
   const isSavedThere = other.redis.report?.origin?.kind === "saved";
   if (lastMasterOf(facts) === undefined) return !isSavedThere || claimCreatedAt(facts, other) === undefined;
   return wasStopped(facts) && hasUnknownHistory(facts, other) && (!isSavedThere || other.redis.offset <= NO_OFFSET);
-}
-
-/** Whether `other` got its keys after all other volumes were last written, as from a temporary server that converts a backup. */
-function isWrittenAfterStop(facts: GroupFacts, chosen: RedisMember, other: RedisMember): boolean {
-  const { keys } = other.redis;
-  if (keys === 0 || keys === chosen.redis.keys || !hasOnlyFiles(chosen) || hasLaterData(chosen, other)) return false;
-  return wasWrittenLast(facts, other);
-}
-
-/** Whether the files of `other` were written well after those of all other volumes of a stopped group. */
-export function wasWrittenLast(facts: GroupFacts, other: RedisMember): boolean {
-  const { report } = other.redis;
-  if (report?.origin === undefined || isRepaired(other) || !wasStopped(facts) || areRestoredTogether(facts)) return false;
-  if (!report.appendonly && !hasUnknownHistory(facts, other)) return false;
-  // A replica that ends late saves old data in a new RDB file, but does not change its append-only file.
-  const changedAt = report.appendonly ? Math.min(report.aofModifiedAt, writtenAt(other)) : writtenAt(other);
-  return redisUp(facts).every((one) => one === other || writtenAt(one) + RECOVERY.sameStopMs < changedAt);
 }
 
 /** The servers between which a person must choose. */
@@ -138,9 +128,7 @@ export function disputeOf(facts: GroupFacts, chosen: RedisMember, isArchiveAhead
   const ranked = rankForRecovery(withoutOldClaims(facts, redisUp(facts)), record && unlessReplaced(facts, record));
   const putBack = putBackServers(facts);
   if (!putBack.some(({ member }) => member === chosen.member)) {
-    const doubted =
-      ranked.find((other) => chosen.redis.keys === 0 && isEmptiedByGuess(facts, chosen, other)) ??
-      redisUp(facts).find((other) => other.member.pod.volume !== undefined && isWrittenAfterStop(facts, chosen, other));
+    const doubted = ranked.find((other) => chosen.redis.keys === 0 && isEmptiedByGuess(facts, chosen, other));
     return doubted && { putBack: doubted, rivals: [chosen] };
   }
   const own = ranked.filter((one) => !putBack.includes(one));

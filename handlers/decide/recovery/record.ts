@@ -16,8 +16,8 @@ import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { listed } from "../../../model/text/short.ts";
 import { SENTINELS } from "../../../model/timing.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { halted, NOTHING, type Policy } from "../policy.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
 
 /**
  * Without a record the group gets no master: `failover` and `recover` need the record, and `bootstrap` does not run

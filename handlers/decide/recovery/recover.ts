@@ -7,7 +7,7 @@ import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, MasterRecord, MemberFact } from "../../../model/facts.ts";
 import {
   couldChooseForMs,
-  highestEpoch,
+  hasNeverReplicated,
   lastAnswer,
   livingMajority,
   livingSentinels,
@@ -20,40 +20,31 @@ import {
   type RedisMember,
   redisMembers,
   redisUp,
-  sentinelElecting,
-  sentinelsUp,
   silentSentinels,
   votingSentinels,
 } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import type { Action } from "../../../model/plan.ts";
-import { isClaim, REASON } from "../../../model/reasons.ts";
+import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP, CAUSES, RECOVERY } from "../../../model/timing.ts";
 import { CHECKS_OUTSIDERS, mayBeOutside, outsiderCouldWin } from "../adoption/adopt.ts";
-import { saying, start } from "../archive/start.ts";
-import { startCandidateOf } from "../archive/start-sources.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
-import { electable, resignedMaster } from "../failover/stepped-down.ts";
-import { hasMastersData, lostHistory } from "../failover/successor.ts";
+import { hasUnloadedFiles, isEmptied, isLateWithData, isRepaired, mayHoldKeys } from "../data/files.ts";
+import { hasLastMastersFiles, unlessReplaced, winsByAppendOnlyFile } from "../data/last-master.ts";
+import { whyChosen } from "../data/rank.ts";
 import { type Context, halted, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
+import { lostMasterOf } from "../promotion/lost-master.ts";
+import { promotion } from "../promotion/plan.ts";
+import { hasMastersData } from "../promotion/successor.ts";
 import { isRestartingToLoad } from "../rules/deferred-load.ts";
 import { watchAll } from "../sentinels/sentinels.ts";
 import { unstartedMessage } from "../workloads/other-controllers.ts";
+import { saying, withFirstData } from "./first-data.ts";
+import { startCandidateOf } from "./first-data-sources.ts";
 import { haltForLastVolume, needsLastVolume } from "./last-volume.ts";
 import { awaitedClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { lastVolume, perhapsEmptied, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
-import {
-  hasLastMastersFiles,
-  hasUnloadedFiles,
-  isEmptied,
-  isLateWithData,
-  isRepaired,
-  mayHoldKeys,
-  unlessReplaced,
-  whyChosen,
-  winsByAppendOnlyFile,
-} from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
 import { howStartedOver } from "./start-over.ts";
@@ -70,21 +61,19 @@ const mayHaveFiles = (member: MemberFact): boolean =>
  * must answer, so that redis-ha never acts from the minority side of a partition.
  */
 export const recover: Policy = (context): Step => {
-  const { facts, found, memory } = context;
-  const record = facts.masterService?.record;
-  if (!facts.leading || record === undefined || isClaim(record) || found.kind === "confirmed") return NOTHING;
-  const up = redisUp(facts).filter(({ member }) => !member.pod.orphan);
-  if (sentinelElecting(facts) || facts.hint !== undefined || resignedMaster(context) !== undefined) return NOTHING;
+  const { facts } = context;
+  const lost = facts.leading ? lostMasterOf(context) : undefined;
+  if (lost === undefined || lost.way === "resume" || lost.way === "election") return NOTHING;
+  const { record } = lost;
   const silent = silentMaster(context, record);
   if (silent !== undefined) return waitForSilentMaster(context, silent);
-  // If a replica stayed connected until the master was lost, leave the choice to `failover`. That policy needs a
-  // sentinel that can vote.
-  const replid = lostHistory(memory, record);
-  if (replid !== "" && electable(context, record).length > 0) {
+  // A failover needs a sentinel that can vote.
+  if (lost.way === "failover") {
     if (monitoring(facts).length > 0) return NOTHING;
     const voters = configureSentinelsToVote(context);
     if (voters.length > 0) return { actions: voters, state: "masterless", stop: true };
   }
+  const up = redisUp(facts).filter(({ member }) => !member.pod.orphan);
   if (up.length === 0) return waiting(REASON.WaitingForPods, "no redis of the group answers");
   return majorityAnswers(facts) ? choose({ ...context, record, up }) : waitForSentinels(context);
 };
@@ -283,7 +272,9 @@ function haltIfDataIsMissing(ranked: RankedOutage): Step | undefined {
   // A StatefulSet may create the pod with the data only after these pods are Ready.
   const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
   // A restore would overwrite data that is still there, and that may be newer than the archive.
-  return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles) ? step : start(ranked, startCandidateOf(facts, best, true), step);
+  return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles)
+    ? step
+    : withFirstData(ranked, startCandidateOf(facts, best, true), step);
 }
 
 function haltIfPerhapsEmptied(ranked: RankedOutage): Step | undefined {
@@ -322,25 +313,15 @@ function promoteBest(ranked: RankedOutage): Step {
     return waiting(REASON.WaitingForSentinel, "the password has changed, so the sentinels first log in to the restarted servers");
   const hasLostKeys = best.redis.keys === 0 && !isEmptied(best) && memory.losses?.wasEmpty !== true;
   const message = `${nameOf(best.member)} becomes master after a total outage: ${whyChosen(best, unlessReplaced(facts, record))}`;
-  return start(ranked, startCandidateOf(facts, best), {
-    actions: [
-      {
-        kind: "promote",
-        cause: "recovery",
-        candidates: [best.member],
-        old: undefined,
-        votes: votesFor(facts, best, record),
-        epoch: highestEpoch(facts) + 1,
-        others: redisUp(facts).flatMap(({ member }) => (member === best.member ? [] : [member])),
-        sentinels: sentinelsUp(facts).map(({ member }) => member),
-        ...(hasLostKeys && howStartedOver(facts) === undefined && { isEmpty: true }),
-        reason: REASON.Recovered,
-        message,
-      },
-    ],
-    state: "waiting",
-    stop: true,
+  const step = promotion(ranked, {
+    cause: "recovery",
+    candidates: [best],
+    votes: votesFor(facts, best, record),
+    ...(hasLostKeys && howStartedOver(facts) === undefined && { isEmpty: true }),
+    reason: REASON.Recovered,
+    message,
   });
+  return withFirstData(ranked, startCandidateOf(facts, best), step);
 }
 
 /**
@@ -349,9 +330,9 @@ function promoteBest(ranked: RankedOutage): Step {
  */
 function votesFor(facts: GroupFacts, best: RedisMember, record: MasterRecord): number {
   // Sentinel can fail over to `best` only if `best` has connected to the last master since it started.
-  const neverFollowed = best.redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+  const isCandidate = !hasNeverReplicated(best.redis) && hasMastersData(best, record.replid ?? "");
   const needed = majority(facts);
-  return !neverFollowed && hasMastersData(best, record.replid ?? "") && monitoring(facts).length >= needed ? needed : 0;
+  return isCandidate && monitoring(facts).length >= needed ? needed : 0;
 }
 
 /**

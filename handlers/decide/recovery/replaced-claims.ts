@@ -3,14 +3,22 @@
  * user's, and no recovery may overwrite them without asking (docs/design/data.md).
  */
 import type { ClaimFact, GroupFacts, MemberFact } from "../../../model/facts.ts";
-import { couldChooseForMs, ownRedis, type RedisMember, redisMembers, redisUp } from "../../../model/members.ts";
+import {
+  couldChooseForMs,
+  hasNeverReplicated,
+  ownRedis,
+  type RedisMember,
+  redisMembers,
+  redisUp,
+} from "../../../model/members.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { contentOf } from "../archive/content.ts";
+import { isEmptied } from "../data/files.ts";
+import { rankForRecovery } from "../data/rank.ts";
 import { type Context, NOTHING, type Policy, type Step, waiting } from "../policy.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
-import { isEmptied, rankForRecovery } from "./rank-for-recovery.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 
 /** Records which claims run beside the master, and warns of a restored claim that the group would overwrite. */
@@ -41,9 +49,7 @@ function unusedRestore(facts: GroupFacts): Notice[] {
 /** Whether all running servers have only what they loaded at their start. Otherwise the group has not stopped. */
 export function haveAllRestarted(members: readonly MemberFact[]): boolean {
   const servers = members.flatMap((member) => ownRedis(member) ?? []);
-  return (
-    servers.length > 0 && servers.every(({ role, linkDownMs }) => role === "replica" && linkDownMs === Number.MAX_SAFE_INTEGER)
-  );
+  return servers.length > 0 && servers.every(hasNeverReplicated);
 }
 
 interface Claims {

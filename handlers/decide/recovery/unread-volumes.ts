@@ -6,10 +6,10 @@ import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { BOOTSTRAP, RECOVERY } from "../../../model/timing.ts";
 import { isInline } from "../../../model/volumes/pool.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
 import { knownPool } from "./newest-claim.ts";
-import { hasFilesPutBack, joinedAt, wasStopped, wasWrittenLast } from "./put-back.ts";
+import { hasFilesPutBack, joinedAt, wasStopped } from "./put-back.ts";
 import { readyWhileWaiting } from "./ready-while-waiting.ts";
 import { haveAllRestarted } from "./replaced-claims.ts";
 
@@ -61,7 +61,7 @@ export function awaitUnreadVolumes(context: Context): Step | undefined {
   if (facts.claims === undefined || !haveAllRestarted(facts.members)) return undefined;
   const up = redisUp(facts);
   // Otherwise the keys that such a server has loaded so far would count as other data.
-  const mayBePutBack = up.some((one) => hasFilesPutBack(facts, one) || (one.redis.loading && wasWrittenLast(facts, one)));
+  const mayBePutBack = up.some((one) => hasFilesPutBack(facts, one));
   const loading = mayBePutBack ? up.filter(({ redis }) => redis.loading) : [];
   const awaited = [...volumesOf(loading.map(({ member }) => member)), ...volumesToCome(context)];
   if (awaited.length === 0) return undefined;

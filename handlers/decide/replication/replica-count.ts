@@ -15,7 +15,7 @@ import {
 } from "../../../model/members.ts";
 import { listedHasCopy } from "../../../model/servers/data-state.ts";
 import { minReplicasFor } from "../../../model/settings/settings.ts";
-import { NO_OFFSET } from "../recovery/rank-for-recovery.ts";
+import { NO_OFFSET } from "../data/position.ts";
 import { minReplicasOf, reportedWithin } from "../rules/min-replicas.ts";
 
 /** The replicas that Redis counts for min-replicas-to-write. */

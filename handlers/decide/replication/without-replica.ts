@@ -6,6 +6,7 @@
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import {
   addressOf,
+  hasNeverReplicated,
   livingMajority,
   majority,
   masterMayBeChanging,
@@ -67,7 +68,7 @@ function couldBeElected(member: MemberFact, master: RedisUp): boolean {
   const redis = ownRedis(member);
   if (redis === undefined) return !isNotRunning(member);
   if (redis.priority !== 0 || redis.linkUp) return true;
-  const hasNeverFollowed = redis.linkDownMs === Number.MAX_SAFE_INTEGER;
+  const hasNeverFollowed = hasNeverReplicated(redis);
   const awaitsCopy = master.replicas.some((listed) => !listed.online && sameAddress(listed, addressOf(member)));
   return !(hasNeverFollowed || awaitsCopy || redis.guard?.standing === "copying");
 }

@@ -3,7 +3,7 @@
  * group loses its master first, that server restarts and loads them. Pure.
  */
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
-import { lastAnswer } from "../../../model/members.ts";
+import { hasNeverReplicated, lastAnswer } from "../../../model/members.ts";
 
 /** The termination message of a server that has ended for this reason. */
 export const RESTARTS_TO_LOAD = "restarting to load the data files";
@@ -12,7 +12,7 @@ export const RESTARTS_TO_LOAD = "restarting to load the data files";
 export function hasDeferredLoad(redis: RedisUp | undefined): boolean {
   if (redis?.report?.deferred !== true || redis.role !== "replica") return false;
   // A demoted master also says that its link was never up, but it has an offset.
-  return redis.keys === 0 && redis.linkDownMs === Number.MAX_SAFE_INTEGER && redis.offset <= 1;
+  return redis.keys === 0 && hasNeverReplicated(redis) && redis.offset <= 1;
 }
 
 /** Whether such a server has ended, and its container is about to start again. */

@@ -1,42 +1,53 @@
-/**
- * Restores the replica-priority that the handlers have changed: for an announcement without a hello (act/announce-by-failover.ts),
- * or while they waited for a restarting master (decide/failover/await-restart.ts).
- */
-
-import type { MemberFact } from "../../../model/facts.ts";
+/** Computes the replica-priority of each replica from named reasons, each of which ends by itself (docs/design/failover.md). Pure. */
 import { masterMayBeChanging, type RedisMember, redisUp, sentinelElecting } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
 import { LAST_PRIORITY } from "../../../model/servers/announcement.ts";
 import { hasCaughtUp } from "../../../model/servers/caught-up.ts";
 import { hasCopy } from "../../../model/servers/data-state.ts";
-import { priorityOf } from "../failover/successor.ts";
-import { NOTHING, type Policy } from "../policy.ts";
+import type { Context, Policy } from "../policy.ts";
+import { lostMasterOf } from "../promotion/lost-master.ts";
+import { priorityOf } from "../promotion/successor.ts";
 
-export const priorities: Policy = ({ facts, found, memory }) => {
-  if (found.kind !== "confirmed" || !facts.leading || sentinelElecting(facts)) return NOTHING;
-  const isLast = ({ member, redis: { priority = 0 } }: RedisMember): boolean =>
-    priority >= LAST_PRIORITY && priority !== priorityOf(member);
-  // A new server has priority 0 too, until it has the master's writes.
-  const mayReturn = (one: RedisMember): boolean =>
-    isWithdrawn(one) &&
-    hasCopy(one.redis, found.address) &&
-    hasCaughtUp(memory.offsets, one.redis, found.redis) === true &&
-    !masterMayBeChanging(facts);
-  return {
-    actions: redisUp(facts)
-      .filter((one) => isLast(one) || mayReturn(one))
-      .map(restorePriority),
-  };
-};
+/**
+ * Why a replica does not have the priority that its user has given it.
+ * - "awaited-master": a crashed master may return with more writes (failover/await-restart.ts).
+ * - "guard": its guard keeps it out of elections.
+ * - "behind": it is not known to have the master's writes. Each server starts like that.
+ * - "announcement": a sentinel must choose another replica (act/announce-by-failover.ts).
+ */
+type Reason = "awaited-master" | "guard" | "behind" | "announcement";
+
+function reasonOf(context: Context, one: RedisMember): Reason | undefined {
+  const { facts, found, memory } = context;
+  const { redis } = one;
+  const isElectable = lostMasterOf(context)?.electable.some(({ member }) => member === one.member) === true;
+  if (memory.awaitsRestart === true && isElectable) return "awaited-master";
+  if ((redis.priority ?? 0) >= LAST_PRIORITY)
+    return found.kind !== "confirmed" || sentinelElecting(facts) ? "announcement" : undefined;
+  if ((redis.guard?.standing ?? "good") !== "good") return "guard";
+  if (found.kind !== "confirmed") return isElectable ? undefined : "behind";
+  const hasWrites = hasCopy(redis, found.address) && hasCaughtUp(memory.offsets, redis, found.redis) === true;
+  return hasWrites && !masterMayBeChanging(facts) && !sentinelElecting(facts) ? undefined : "behind";
+}
+
+/** The other reasons have lowered the priority where they arose, because no round would be quick enough. */
+export function priorityChanges(context: Context): Action[] {
+  return (context.facts.leading ? redisUp(context.facts) : []).flatMap((one): Action[] => {
+    const { priority } = one.redis;
+    const isLowered = priority === 0 || (priority ?? 0) >= LAST_PRIORITY;
+    // A priority that a user has set at run time stays.
+    if (!isLowered && context.memory.awaitsRestart !== true) return [];
+    const reason = reasonOf(context, one);
+    const wanted = reason === "awaited-master" ? 0 : reason === undefined && isLowered ? priorityOf(one.member) : priority;
+    return wanted === priority
+      ? []
+      : [{ kind: "configure-redis", member: one.member, parameters: { "replica-priority": String(wanted) } }];
+  });
+}
+
+/** Without a master, only the end of the wait for its restart gives a priority back. */
+export const priorities: Policy = (context) => ({ actions: context.found.kind === "confirmed" ? priorityChanges(context) : [] });
 
 /** Whether a replica has priority 0, and neither its user nor its guard wants that. */
 export const isWithdrawn = ({ member, redis }: RedisMember): boolean =>
   redis.priority === 0 && priorityOf(member) !== 0 && (redis.guard?.standing ?? "good") === "good";
-
-export const setPriority = (member: MemberFact, priority: number): Action => ({
-  kind: "configure-redis",
-  member,
-  parameters: { "replica-priority": String(priority) },
-});
-
-export const restorePriority = ({ member }: RedisMember): Action => setPriority(member, priorityOf(member));

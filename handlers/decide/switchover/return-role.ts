@@ -5,8 +5,8 @@
 import type { RedisMember } from "../../../model/members.ts";
 import { LABEL } from "../../../model/names.ts";
 import { FAILED_WRITES } from "../../../model/timing.ts";
-import { handoverCandidates } from "../failover/successor.ts";
 import type { Context } from "../policy.ts";
+import { handoverCandidates } from "../promotion/successor.ts";
 
 /** Returns the replica that should take over because the clients cannot leave it; undefined: there is none. */
 export function replicaWithClients({ facts, found, memory }: Context): RedisMember | undefined {

@@ -10,8 +10,8 @@ import { withHelp } from "../../../model/status/causes.ts";
 import { listed } from "../../../model/text/short.ts";
 import type { UnstartedVolume } from "../../../model/workloads/other-controllers.ts";
 import type { WorkloadScale } from "../../../model/workloads/workloads.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
 import { NOTHING, type Policy } from "../policy.ts";
+import { toChoose } from "../promotion/choice.ts";
 
 export const otherControllers: Policy = ({ facts }) => {
   const notices = [scaledDown(facts), outOfSync(facts)].flatMap((notice) => notice ?? []);

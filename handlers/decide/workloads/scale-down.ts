@@ -5,7 +5,7 @@
  */
 import type { Address, GroupFacts, PodFact } from "../../../model/facts.ts";
 import { placeInStatefulSet } from "../../../model/workloads/stateful-set.ts";
-import { handoverCandidates } from "../failover/successor.ts";
+import { handoverCandidates } from "../promotion/successor.ts";
 
 const ordinalOf = ({ name }: PodFact): number => placeInStatefulSet(name)?.ordinal ?? Number.NaN;
 const isUnready = ({ obstacle, inSync, nodeLost }: PodFact): boolean =>

@@ -50,7 +50,8 @@ async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: 
   targets = targets.filter((node) => allows(pod, node, nodes.get(pod.spec?.nodeName ?? "")));
   if (targets.length === 0) return pinned("allow more nodes", "its nodeSelector or affinity");
   for (const { claimName } of pod.spec?.volumes?.flatMap((one) => one.persistentVolumeClaim ?? []) ?? []) {
-    if (claimName === pooledClaimOf(pod)) {
+    // The original must keep a server, so it pins its pod like any other PVC.
+    if (claimName === pooledClaimOf(pod) && isSibling(claimName)) {
       targets = await withPooledClaim(kube, namespace, claimName, targets, nodes);
       if (targets.length > 0) continue;
       return { obstacle: `delete the unused PVCs that redis-ha doctor lists, so that pod ${name} can get one on another node` };
@@ -58,6 +59,8 @@ async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: 
     const claim = await kube.get<PersistentVolumeClaim>(PATH.persistentVolumeClaims(namespace, claimName));
     const volume = await kube.get<PersistentVolume>(PATH.persistentVolumes(claim.spec?.volumeName ?? ""));
     targets = targets.filter((node) => matchesNode(volume.spec?.nodeAffinity?.required, node));
+    if (targets.length === 0 && claimName === pooledClaimOf(pod))
+      return pinned(`switch the master over to pod ${name}, so that the other pod on its node can move`, `the PVC ${claimName}`);
     if (targets.length === 0)
       return pinned(
         `delete the PVC ${claimName} and its pod while that is a replica, so that a new pod gets the data elsewhere by a full sync`,

@@ -4,7 +4,7 @@ import { lacksRight, undefinedIfUnreadable } from "../../../kube/error.ts";
 import { pagesOf } from "../../../kube/pages.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../kube/types.ts";
-import { originalOf, type Pool, poolOf } from "../../../model/volumes/pool.ts";
+import { originalOf, type Pool, poolOf, siblingsOf } from "../../../model/volumes/pool.ts";
 import { lacksModel } from "../../../model/volumes/sibling-spec.ts";
 import type { NodeFact, Nodes } from "../../../model/workloads/nodes.ts";
 import type { PoolState, VolumeFact } from "../../decide/claims/state.ts";
@@ -28,6 +28,16 @@ export async function readPool(kube: Kube, namespace: string, original: string, 
   };
   for await (const _ of pagesOf(kube, PATH.persistentVolumeClaims(namespace), PAGE, options, visit));
   return { ...poolOf(original, found), readWriteMany };
+}
+
+/** All pools of a namespace that have a sibling. */
+export async function readPools(kube: Kube, namespace: string, options: RequestOptions): Promise<Pool[]> {
+  const all: PersistentVolumeClaim[] = [];
+  for await (const _ of pagesOf(kube, PATH.persistentVolumeClaims(namespace), PAGE, options, (claim: PersistentVolumeClaim) =>
+    all.push(claim),
+  ));
+  const families = Map.groupBy(all, ({ metadata }) => originalOf(metadata?.name ?? ""));
+  return [...families].map(([original, claims]) => poolOf(original, claims)).filter((pool) => siblingsOf(pool).length > 0);
 }
 
 /** Adds the storage classes if a first sibling needs one. With rights in single namespaces only, they stay unknown. */

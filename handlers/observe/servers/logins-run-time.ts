@@ -2,15 +2,13 @@
  * Notices that a client has replaced the password of the user `default` on one server, or has added one. The connections of the
  * handlers stay logged in, so they can read it. It is kept only in memory, until the pods have it from their manifest.
  */
-import { createHash } from "node:crypto";
 import type { PodFact, RedisUp } from "../../../model/facts.ts";
 import { copyOf } from "../../../model/text/short.ts";
+import { afterReview, afterRule, afterSetting, hashesOf, type SetPassword } from "../../decide/rules/run-time-password.ts";
 import { flatFields } from "../../redis/reply-fields.ts";
 
 /** As for the passwords of a group's Secret. */
 const MAX = { length: 1024, passwords: 16 } as const;
-
-const hashesOf = (password: string): string[] => (password === "" ? [] : [createHash("sha256").update(password).digest("hex")]);
 
 interface Process {
   readonly runId: string;
@@ -20,15 +18,6 @@ interface Process {
   accepts?: string;
   /** it has started after the change, so its clients never had a right to the former password */
   readonly isLate: boolean;
-}
-
-export interface SetPassword {
-  /** what the user `default` is to accept; empty: everybody */
-  readonly hashes: readonly string[];
-  /** undefined: it was set with ACL, which shows only hashes, and the group's Secret does not have it yet */
-  readonly text: string | undefined;
-  /** all servers and sentinels that answer have it */
-  isSpread?: boolean;
 }
 
 export class RunTimePassword {
@@ -55,12 +44,12 @@ export class RunTimePassword {
     }
     if (known.setting !== setting) {
       Object.assign(known, { setting, accepts: hashesOf(setting).join() });
-      if (setting !== this.set?.text) this.set = { hashes: hashesOf(setting), text: setting };
+      this.set = afterSetting(this.set, setting);
     } else if (Array.isArray(users)) this.noteRule(uid, users, role === "master" && !hasOwnRule);
   }
 
   /**
-   * Takes a reply to ACL LIST. An orderly change of the password never takes away the one with which a server has started.
+   * Takes a reply to ACL LIST.
    * @param isSource what it has at its first reading counts as added, so that further passwords outlast these handlers
    */
   noteRule(uid: string, users: readonly unknown[], isSource = false): void {
@@ -74,11 +63,16 @@ export class RunTimePassword {
     if (before === undefined || before === known.accepts || hashes.length === 0) return;
     for (const hash of [...hashes, ...before.split(",")])
       if (hashes.includes(hash) !== before.includes(hash)) this.#further.set(hash, hashes.includes(hash));
-    const isNews =
-      this.set === undefined
-        ? !hashes.includes(hashesOf(known.setting).join())
-        : this.set.hashes.toSorted().join() !== known.accepts;
-    if (isNews) this.set = { hashes, text: undefined };
+    this.set = afterRule(this.set, known.setting, hashes);
+  }
+
+  /** The handlers have given this pod's server the password, so its next reply is no news. */
+  noteSent(known: Process, { hashes, text }: SetPassword): void {
+    Object.assign(known, { setting: text ?? known.setting, accepts: hashes.toSorted().join() });
+  }
+
+  noteSpread(sent: SetPassword, isSpread: boolean): void {
+    if (this.set === sent) this.set = { ...sent, isSpread };
   }
 
   /** The ACL rules that give this pod's server the further passwords. An open server gets none, because they would lock it. */
@@ -96,29 +90,18 @@ export class RunTimePassword {
     if (this.set !== undefined || pods.some(({ settings }) => settings.authOptional === true)) this.#further.clear();
   }
 
-  /**
-   * Follows the group's Secret, and forgets the password when all pods have started with it.
-   * @param configured the password in the group's Secret
-   * @param mustSpread this process leads, so the servers must have the password first
-   */
+  /** @param configured the password in the group's Secret */
   review(all: readonly PodFact[], configured: string | undefined, mustSpread: boolean): void {
     const pods = all.filter(({ hasRedis, ended }) => hasRedis && !ended);
     for (const uid of this.processes.keys()) if (!pods.some((pod) => pod.uid === uid)) this.processes.delete(uid);
-    const isSecretChanged = this.#configured !== undefined && configured !== undefined && configured !== this.#configured;
-    this.#configured = configured;
-    if (this.set === undefined) return;
-    const { hashes, text, isSpread } = this.set;
-    const ofSecret = hashesOf(configured ?? "");
-    const isInSecret = hashes.includes(ofSecret.join());
     const demandedBy = ({ uid, settings }: PodFact): string =>
       settings.authOptional === true ? "" : (this.processes.get(uid)?.startedWith ?? configured ?? "");
-    if (pods.length === 0) this.set = undefined;
-    else if (isInSecret && text === undefined) this.set = { hashes, text: configured };
-    // Yet another password in the Secret is valid beside this one until the pods have restarted, as in an orderly change.
-    else if (isSecretChanged && !isInSecret) this.set = { hashes: [...ofSecret, ...hashes], text: configured };
-    else if (text !== undefined && pods.every((pod) => demandedBy(pod) === text)) {
-      if (hashes.length > 1) this.set = { hashes: hashesOf(text), text };
-      else if (isSpread === true || !mustSpread) this.set = undefined;
-    }
+    this.set &&= afterReview(this.set, {
+      configured,
+      configuredBefore: this.#configured,
+      demanded: pods.map(demandedBy),
+      mustSpread,
+    });
+    this.#configured = configured;
   }
 }

@@ -206,20 +206,6 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-team-a}
-  - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-outdated-volume }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-outdated-volume-team-a}
-      - op: replace
-        path: /spec/matchConstraints/namespaceSelector
-        value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
-  - target: { kind: ValidatingAdmissionPolicyBinding, name: redis-ha-outdated-volume }
-    options:
-      allowNameChange: true
-    patch: |-
-      - {op: replace, path: /metadata/name, value: redis-ha-outdated-volume-team-a}
-      - {op: replace, path: /spec/policyName, value: redis-ha-outdated-volume-team-a}
   # These policies restrict the ServiceAccounts of redis-ha. Rename them, and match the accounts in this namespace.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-account }
     options:

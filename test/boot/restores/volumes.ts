@@ -13,7 +13,7 @@ export type Files = "RDB" | "AOF";
 export type Held = "nothing ever" | "nothing after FLUSHALL" | "other keys";
 
 export const BACKUP_KEYS = 1000;
-/** Longer than the times that docker/boot/origin.sh allows a server for a small file. */
+/** Longer than the times that docker/boot/stop-note.sh allows a server after its hook. */
 const STOPPED_MS = 5500;
 
 export interface Restore {
@@ -89,6 +89,13 @@ async function untilReplicated(master: Pod, replicas: readonly Pod[]) {
   }
 }
 
+/** The hook needs only a running server, and the owner of its configuration. */
+async function runHook(pod: Pod) {
+  await shell(pod, `mkdir -p ${pod.home}/redis; touch ${pod.home}/redis/redis.conf`);
+  await pod.preStop({ REDIS_HA_CLAIM_PATHS: pod.data });
+  await shell(pod, `test -s .redis-ha-stop.rdb; rm -r ${pod.home}/redis`);
+}
+
 /** Starts the pod without a master, and ends it as the kubelet does. Returns what the handlers would have read. */
 async function boot(pod: Pod, files: Files): Promise<RedisUp> {
   pod.startRedis(settingsFor(files), { env: { REDIS_HA_CLAIM_PATHS: pod.data } });
@@ -115,7 +122,12 @@ function copies(files: Files, whose: string, backup: Pod) {
   });
   // As through an object store, whose download keeps the time of the upload.
   const twice = `mkdir ../store; cp -R ${backup.data}/${name} ../store; rm -r ./*; cp -Rp ../store/${name} .`;
-  return [...direct, { way: `copied twice: ${whose} backup, new times that were then kept`, command: twice }];
+  const wiped = `find . -mindepth 1 -delete; cp -R ${backup.data}/${name} .`;
+  return [
+    ...direct,
+    { way: `copied into a folder without its note: ${whose} backup`, command: wiped },
+    { way: `copied twice: ${whose} backup, new times that were then kept`, command: twice },
+  ];
 }
 
 /** @param scripts the boot scripts of another commit */
@@ -146,6 +158,7 @@ export async function makeVolumes(sandbox: Sandbox, files: Files, held: Held, sc
     await untilReplicated(master, staying);
     const { master_replid: replid = "" } = await master.info("replication");
     await plain.stop(killed, "SIGKILL");
+    await Promise.all([master, ...staying.filter((pod) => pod !== killed)].map(runHook));
     await Promise.all(staying.map((pod) => plain.stop(pod)));
     await plain.stop(master);
     const stoppedAt = Date.now();

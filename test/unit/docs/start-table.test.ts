@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { START_TABLE } from "../../../handlers/decide/archive/start-table.ts";
+import { START_TABLE } from "../../../handlers/decide/recovery/first-data-table.ts";
 
 const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
 const NAMES: readonly string[] = START_TABLE.map(({ name }) => name);

@@ -2,10 +2,10 @@
 
 import { describe, expect, test } from "vitest";
 import { decide } from "../../../handlers/decide/decide.ts";
-import { handoverCandidates } from "../../../handlers/decide/failover/successor.ts";
 import { findMaster } from "../../../handlers/decide/find-master.ts";
 import { spread } from "../../../handlers/decide/placement/spread.ts";
 import type { Step } from "../../../handlers/decide/policy.ts";
+import { handoverCandidates } from "../../../handlers/decide/promotion/successor.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import { freshMemory, type Memory } from "../../../model/memory.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { ADOPTED, ANNOTATION, SCALE_ROLE } from "../../../model/names.ts";
+import { poolOf } from "../../../model/volumes/pool.ts";
 import { admit } from "../../../webhook/admit.ts";
 import { at, type JsonObject } from "../../../webhook/json.ts";
 import { parseReview } from "../../../webhook/review.ts";
@@ -14,7 +15,7 @@ const ON_CLAIM = {
 const onClaim = (replicas: number, template: object = GROUP): JsonObject =>
   workload({}, template, { spec: { replicas }, pod: ON_CLAIM });
 
-function scale(stored: JsonObject | undefined, replicas: number, manager = "kubectl", username = "admin") {
+function scale(stored: JsonObject | undefined, replicas: number, manager = "kubectl", username = "admin", pool = undefined) {
   const object = { kind: "Scale", metadata: { name: "cache", managedFields: [{ manager }] }, spec: replicas ? { replicas } : {} };
   const kind = { group: "autoscaling", version: "v1", kind: "Scale" };
   const resource = { group: "apps", version: "v1", resource: "deployments" };
@@ -22,7 +23,7 @@ function scale(stored: JsonObject | undefined, replicas: number, manager = "kube
     review(object, { kind, resource, subResource: "scale", operation: "UPDATE", userInfo: { username } }),
   );
   if ("problem" in request) throw new Error(request.problem);
-  const admission = admit(request, contextAt(), stored);
+  const admission = admit(request, { ...contextAt(), pool }, stored);
   return { ...admission, managers: at(apply(object, admission), "metadata", "managedFields") };
 }
 
@@ -87,6 +88,19 @@ test.each(["redis-ha", "redis-ha-handlers-shop"])("the account %s can scale only
   expect(scale(waiting, 3, "redis-ha", user)).toMatchObject({ outcome: "injected", managers: [] });
   expect(scale(waiting, 4, "redis-ha", user).outcome).toBe("denied");
   for (const other of [onClaim(1, {}), undefined]) expect(scale(other, 3, "redis-ha", user).outcome).toBe("denied");
+});
+
+test.each([
+  [1, 2, "injected"],
+  [2, 1, "injected"],
+  [3, 0, "denied"],
+  [3, 2, "denied"],
+  [1, 3, "denied"],
+])("for a move to the PVC of the manifest, the handlers scale from %i to %i pods: %s", (before, after, outcome) => {
+  const pool = poolOf("data", [{ metadata: { name: "data" } }, { metadata: { name: "data-1-redis-ha" } }]);
+  const user = "system:serviceaccount:redis-ha-system:redis-ha";
+  expect(scale(onClaim(before), after, "redis-ha", user, pool).outcome).toBe(outcome);
+  expect(scale(onClaim(before, {}), after, "redis-ha", user).outcome).toBe("denied");
 });
 
 test("scaling up to fewer pods than the annotation asks for keeps its effect, and gets a warning", () => {

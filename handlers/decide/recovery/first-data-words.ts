@@ -9,12 +9,12 @@ import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { listed } from "../../../model/text/short.ts";
-import { toChoose } from "../failover/promote-on-request.ts";
-import type { Dispute } from "../recovery/put-back.ts";
-import type { Restored } from "../recovery/replaced-claims.ts";
-import { hasKeys, readingOf, type StartCandidate } from "./start-sources.ts";
-import type { InArchive, StartOutcome, StartRow } from "./start-table.ts";
-import { sourceName, timeText, toRequest, toSeeLog } from "./steps.ts";
+import { sourceName, timeText, toRequest, toSeeLog } from "../archive/steps.ts";
+import { toChoose } from "../promotion/choice.ts";
+import { hasKeys, readingOf, type StartCandidate } from "./first-data-sources.ts";
+import type { InArchive, StartOutcome } from "./first-data-table.ts";
+import type { Dispute } from "./put-back.ts";
+import type { Restored } from "./replaced-claims.ts";
 
 type Choice = readonly [what: string, command: string];
 
@@ -40,7 +40,7 @@ export const whyUnread = (facts: GroupFacts, replay: Replay | undefined, pod: st
   replay?.error ?? `the archiver gives no result. ${toSeeLog(facts, pod)}`;
 
 /** The message of a halt between sources that have diverged. */
-export function question(facts: GroupFacts, candidate: StartCandidate, archive: InArchive, { name }: StartRow): string {
+export function question(facts: GroupFacts, candidate: StartCandidate, archive: InArchive, why: string): string {
   const { pod } = candidate;
   const rivals = readingOf(facts, "archive").replay?.lineage?.rivals ?? [];
   const choices: Choice[] = [
@@ -49,7 +49,7 @@ export function question(facts: GroupFacts, candidate: StartCandidate, archive: 
     ...ofFrom(facts),
   ];
   return [
-    name.replaceAll("`", ""),
+    why,
     ...(hasKeys(candidate)
       ? [`A restore discards the data of ${pod}, which may have no other copy`]
       : ["The group starts without the data of the other sources"]),
@@ -59,7 +59,7 @@ export function question(facts: GroupFacts, candidate: StartCandidate, archive: 
 }
 
 /** The message of a halt between a replaced claim and the data that the group had. */
-export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: InArchive, { name }: StartRow): string {
+export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: InArchive, why: string): string {
   const { server, unread, ownServer, ownClaims } = restored;
   const withoutPod = (what: string, claims: readonly string[]): Choice[] =>
     claims.length === 0
@@ -72,7 +72,7 @@ export function restoreQuestion(facts: GroupFacts, restored: Restored, archive: 
       : [onClaim(facts, "the group's own data on", ownServer)]),
     ...(archive === "none" ? [] : [ofArchive(facts)]),
   ];
-  return volumeQuestion(facts, name, choices);
+  return volumeQuestion(facts, why, choices);
 }
 
 /** The message of a halt between data that was put back and other data. */
@@ -109,8 +109,9 @@ export function passedOver(facts: GroupFacts, candidate: StartCandidate, archive
     messages.push(`${ofHistory(facts, one)[0]} of ${ANNOTATION.from} is passed over (its option history chooses one)`);
   if (outcome === "archive" && own !== undefined && played !== undefined && own.name !== played.name)
     messages.push(`the group starts with ${ofHistory(facts, played)[0]}, in which another group has continued its own`);
-  if (outcome !== "pods" && hasKeys(candidate)) messages.push(`the archive replaces the data of ${pod}, which is older`);
-  else if (outcome !== "pods" && member === undefined)
+  const isRestored = outcome === "archive" || outcome === "from";
+  if (isRestored && hasKeys(candidate)) messages.push(`the archive replaces the data of ${pod}, which is older`);
+  else if (isRestored && member === undefined)
     messages.push(`${pod} runs without redis-ha and is empty, so it is not adopted. What clients write to it is not kept`);
   const notices: Notice[] = messages.length === 0 ? [] : [{ reason: REASON.SourcePassedOver, message: messages.join("; ") }];
   if (has !== "saved" || (archive !== "silent" && archive !== "refused")) return notices;

@@ -35,41 +35,40 @@ export interface Sources {
  */
 export type StartOutcome = "pods" | "archive" | "from" | "ask" | "halt";
 
-/** An absent column matches everything. */
 export interface StartRow {
   readonly name: string;
-  readonly pods?: readonly InPods[];
-  readonly archive?: readonly InArchive[];
-  readonly from?: true;
-  readonly restored?: true;
+  readonly when: (sources: Sources) => boolean;
   readonly outcome: StartOutcome;
 }
 
-const LAST: StartRow = { name: "no source has data", outcome: "pods" };
+/** Says why no source is known to contain all others; undefined: one is. */
+export function differenceOf({ pods, archive, from, restored }: Sources): string | undefined {
+  if (restored) return "a replaced PVC may have data, and so has another source";
+  if (archive === "forked") return "histories of the archive have diverged";
+  if (archive === "apart") return "a pod or plain Redis has other data than the archive";
+  if (archive === "other-source") return "the archive began with another from or from-time";
+  return pods === "plain" && archive === "none" && from ? "a plain Redis has keys, and from is set" : undefined;
+}
+
+/** A group whose pods have keys does not wait long for its archive. */
+const awaitsArchive = ({ pods, archive }: Sources): boolean =>
+  archive === "reading" || (pods !== "saved" && (archive === "silent" || archive === "refused"));
+
+const LAST: StartRow = { name: "any other situation", when: () => true, outcome: "pods" };
 
 export const START_TABLE: readonly StartRow[] = [
-  { name: "a master or a terminating pod has keys", pods: ["running"], outcome: "pods" },
-  { name: "a replaced PVC may have data, and so has another source", restored: true, outcome: "ask" },
-  { name: "histories of the archive have diverged", archive: ["forked"], outcome: "ask" },
-  { name: "a pod or plain Redis has other data than the archive", archive: ["apart"], outcome: "ask" },
-  { name: "the archive began with another `from` or `from-time`", archive: ["other-source"], outcome: "ask" },
-  { name: "the archive continues all other data", archive: ["ahead"], outcome: "archive" },
-  { name: "a pod has keys, and the archive is unreadable", pods: ["saved"], archive: ["silent", "refused"], outcome: "pods" },
-  { name: "the archive is unreadable, or not read yet", archive: ["reading", "silent", "refused"], outcome: "archive" },
-  { name: "a plain Redis has keys, and `from` is set", pods: ["plain"], archive: ["none"], from: true, outcome: "ask" },
-  { name: "a pod or plain Redis has the newest data", pods: ["saved", "plain", "emptied"], outcome: "pods" },
-  { name: "a volume with data is missing", pods: ["missing"], outcome: "pods" },
-  { name: "only `from` has data", from: true, outcome: "from" },
-  { name: "a pod has a part of a restore", pods: ["partial"], outcome: "halt" },
+  { name: "a master or a terminating pod has keys", when: ({ pods }) => pods === "running", outcome: "pods" },
+  { name: "no source contains all the others", when: (sources) => differenceOf(sources) !== undefined, outcome: "ask" },
+  { name: "the archive continues all other data", when: ({ archive }) => archive === "ahead", outcome: "archive" },
+  { name: "the archive is unreadable, or not read yet", when: awaitsArchive, outcome: "archive" },
+  { name: "only `from` has data", when: ({ pods, from }) => from && (pods === "nothing" || pods === "partial"), outcome: "from" },
+  {
+    name: "a volume or a part of a restore is missing",
+    when: ({ pods }) => pods === "missing" || pods === "partial",
+    outcome: "halt",
+  },
   LAST,
 ];
 
 /** The first row that matches. */
-export const startRowOf = ({ pods, archive, from, restored }: Sources): StartRow =>
-  START_TABLE.find(
-    (row) =>
-      (row.pods?.includes(pods) ?? true) &&
-      (row.archive?.includes(archive) ?? true) &&
-      (from || !row.from) &&
-      (restored || !row.restored),
-  ) ?? LAST;
+export const startRowOf = (sources: Sources): StartRow => START_TABLE.find(({ when }) => when(sources)) ?? LAST;

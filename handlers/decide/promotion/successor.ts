@@ -3,7 +3,7 @@
  * offsets again before the promotion, and takes the replica with the highest offset (`freshest` in act/promote.ts).
  */
 
-import type { Address, GroupFacts, MasterRecord, MemberFact } from "../../../model/facts.ts";
+import type { Address, GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
   addressOf,
   couldChooseForMs,
@@ -21,18 +21,8 @@ import { dataState, hasCopy } from "../../../model/servers/data-state.ts";
 import { canFollow } from "../../../model/servers/rdb-format.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import { isOnVitalNode } from "../../../model/workloads/nodes.ts";
-import { isAheadInSameHistory, NO_OFFSET } from "../recovery/rank-for-recovery.ts";
+import { compareServers, NO_OFFSET } from "../data/position.ts";
 import { isEnding } from "../rules/stopping.ts";
-
-/**
- * The replication ID of the lost master; "" if it is unknown. What this process saw is usually newer than the record,
- * but another leader may have replaced that master while this process was cut off.
- */
-export function lostHistory({ master, leadingSince }: Memory, record: MasterRecord): string {
-  if (master === undefined) return record.replid ?? "";
-  const hasLedSince = leadingSince !== undefined && leadingSince <= master.seenAt;
-  return record.epoch > master.epoch && !hasLedSince ? record.replid || master.replid : master.replid;
-}
 
 /**
  * Whether a replica still has the lost master's data: the same replication history, and a valid offset. This can also
@@ -62,7 +52,7 @@ export function fitForFailover(facts: GroupFacts, replid: string, lostAt: number
   // Also accept a replica that is ahead of all fit replicas. Example: a demoted master that has not connected to its
   // successor yet. `isFit` rejects it because its link was never up, but it can have the newest data.
   const isAhead = (one: RedisMember): boolean =>
-    isEligible(one, "") && fit.length > 0 && fit.every((other) => isAheadInSameHistory(one, other));
+    isEligible(one, "") && fit.length > 0 && fit.every((other) => compareServers(one, other) === "newer");
   return up.filter((one) => fit.includes(one) || isAhead(one));
 }
 
@@ -95,7 +85,7 @@ export function silentCandidates(facts: GroupFacts, replid: string, memory: Memo
     // server stops answering, even late in the failover (docs/design/failover.md).
     const isAhead =
       (redis.state === "unknown" || redis.forMs < FAILOVER.silentReplicaMs) &&
-      answering.every((other) => isAheadInSameHistory(last, other));
+      answering.every((other) => compareServers(last, other) === "newer");
     const isFormerMaster = redis.last.role === "master" && member !== lost && !pod.orphan;
     // As in `fitForFailover`: a demoted master may never have connected to its successor.
     const wouldWin = isAhead && answering.length > 0 && isEligible(last, "");

@@ -1,21 +1,15 @@
-/** Turns the facts into the columns of the table in start-table.ts. */
+/** Turns the facts into the columns of the table in first-data-table.ts. */
 import { type HistoryEnd, isReplayId, type LastWrite, type Lineage, type Replay } from "../../../model/archive/archiver.ts";
 import type { GroupFacts, MemberFact, OutsiderFact, RedisUp } from "../../../model/facts.ts";
 import { hasReplid, type RedisMember, redisUp } from "../../../model/members.ts";
 import { isClaim } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import {
-  dataTime,
-  fileTime,
-  hasLastWrite,
-  hasOnlyFiles,
-  isEmptied,
-  isLastMaster,
-  predatesPromotion,
-} from "../recovery/rank-for-recovery.ts";
-import { contentOf } from "./content.ts";
-import { choosePlayer, replayOf } from "./player.ts";
-import type { InArchive, InPods } from "./start-table.ts";
+import { contentOf } from "../archive/content.ts";
+import { choosePlayer, replayOf } from "../archive/player.ts";
+import { dataTime, fileTime, hasOnlyFiles, isEmptied } from "../data/files.ts";
+import { hasLastWrite, isLastMaster, predatesPromotion } from "../data/last-master.ts";
+import { compare, includes, positionOf } from "../data/position.ts";
+import type { InArchive, InPods } from "./first-data-table.ts";
 
 /** The server whose data the group would start with, if there were no archive and no `from`. */
 export interface StartCandidate {
@@ -83,7 +77,7 @@ export function inArchive(facts: GroupFacts, candidate: StartCandidate, waitedMs
   const { last, lineage, stage } = replay ?? {};
   if (lineage !== undefined && lineage.rivals.length > 0) return "forked";
   if (last !== undefined && wasEmptiedLater(facts, candidate, last, lineage)) return "behind";
-  const relation = hasKeys(candidate) && last !== undefined ? compare(facts, candidate, last, lineage) : "ahead";
+  const relation = hasKeys(candidate) && last !== undefined ? compareWithArchive(facts, candidate, last, lineage) : "ahead";
   if (relation !== "ahead") return relation;
   if (lineage?.hasOtherSource && !hasKeys(candidate)) return "other-source";
   if (stage === "refused") return "refused";
@@ -95,19 +89,21 @@ export function inArchive(facts: GroupFacts, candidate: StartCandidate, waitedMs
 function wasEmptiedLater(facts: GroupFacts, candidate: StartCandidate, last: LastWrite, lineage: Lineage | undefined): boolean {
   const { has, member, redis } = candidate;
   if (has !== "emptied" || member === undefined || !isEmptied({ member, redis })) return false;
-  return compare(facts, candidate, last, lineage) === "behind";
+  return compareWithArchive(facts, candidate, last, lineage) === "behind";
 }
 
 /** Offsets decide where they can. Times decide only between files and an archive that are known to be of one group. */
-function compare(
+function compareWithArchive(
   facts: GroupFacts,
   { member, redis }: StartCandidate,
   last: LastWrite,
   lineage: Lineage | undefined,
 ): "ahead" | "behind" | "apart" {
   const { played, own } = lineage ?? {};
-  if (redis.replid === last.replid) return last.offset > redis.offset ? "ahead" : "behind";
-  if (hasReplid(redis, last.replid) || hasReplid(redis, played?.replid || undefined)) return "behind";
+  const order = compare(last, positionOf(redis));
+  // A failover has given up the writes that only the archive has, so a server that has diverged from it counts as its successor.
+  if (order !== "unknown") return order === "newer" ? "ahead" : "behind";
+  if (hasReplid(redis, played?.replid || undefined)) return "behind";
   if (member === undefined) return "apart";
   const server = { member, redis };
   if (own !== undefined && own.name !== played?.name) return isWithin(server, own) ? "ahead" : "apart";
@@ -126,13 +122,15 @@ function isOfGroup({ masterService }: GroupFacts, lineage: Lineage | undefined):
 
 /** Whether a history has all writes of this server. */
 const isWithin = (server: RedisMember, end: HistoryEnd): boolean =>
-  server.redis.replid === end.replid ? server.redis.offset <= end.offset : hasOnlyFiles(server) && fileTime(server) <= end.at;
+  includes(end, positionOf(server.redis)) ||
+  (server.redis.replid !== end.replid && hasOnlyFiles(server) && fileTime(server) <= end.at);
 
 function isNewerThanFiles({ masterService }: GroupFacts, last: LastWrite, server: RedisMember): boolean {
   const record = masterService?.record;
   // The time of a base says when it was made, and an idle group has no later write.
   if (record?.replid === last.replid && hasLastWrite(server, record)) return false;
-  if (record?.replid === last.replid && predatesPromotion(server, record)) return true;
+  if (record?.replid === last.replid && server.redis.report?.appendonly === false && predatesPromotion(server, record))
+    return true;
   // A snapshot from a replay may be only its base, however new the file is.
   return hasOnlyFiles(server) && (isReplayId(server.redis.replid) || last.at > dataTime(server) + ARCHIVING.fileTimeMs);
 }

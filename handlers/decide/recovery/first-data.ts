@@ -1,4 +1,4 @@
-/** Before `adopt`, `bootstrap` or `recover` makes a master: looks up which data the group starts with (start-table.ts). */
+/** Before `adopt`, `bootstrap` or `recover` makes a master: looks up which data the group starts with (first-data-table.ts). */
 
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import { isRunning } from "../../../model/archive/states.ts";
@@ -8,20 +8,20 @@ import { ANNOTATION } from "../../../model/names.ts";
 import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { ARCHIVING } from "../../../model/timing.ts";
-import { toChoose, toPreview } from "../failover/promote-on-request.ts";
+import { play, playedBy, replayRefusalOf } from "../archive/player.ts";
+import { giveUpRestore, needsMaster } from "../archive/request.ts";
+import { mark, order, sourceName, timed, toRequest } from "../archive/steps.ts";
 import { type Context, halted, type Step, waiting } from "../policy.ts";
-import { disputeOf } from "../recovery/put-back.ts";
-import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "../recovery/replaced-claims.ts";
-import { awaitUnreadVolumes, keepAsking, passedOverVolumes } from "../recovery/unread-volumes.ts";
-import { play, playedBy, replayRefusalOf } from "./player.ts";
-import { giveUpRestore, needsMaster } from "./request.ts";
-import { hasKeys, inArchive, isChecked, type Reading, readingOf, type StartCandidate } from "./start-sources.ts";
-import { type InArchive, startRowOf } from "./start-table.ts";
-import { passedOver, putBackQuestion, question, restoreQuestion, whyUnread } from "./start-words.ts";
-import { mark, order, sourceName, timed, toRequest } from "./steps.ts";
+import { toChoose, toPreview } from "../promotion/choice.ts";
+import { hasKeys, inArchive, isChecked, type Reading, readingOf, type StartCandidate } from "./first-data-sources.ts";
+import { differenceOf, type InArchive, type Sources, startRowOf } from "./first-data-table.ts";
+import { passedOver, putBackQuestion, question, restoreQuestion, whyUnread } from "./first-data-words.ts";
+import { disputeOf } from "./put-back.ts";
+import { awaitReplacedClaims, isRestoreDisputed, restoredOf } from "./replaced-claims.ts";
+import { awaitUnreadVolumes, keepAsking, passedOverVolumes } from "./unread-volumes.ts";
 
 /** @param withPods the step to take if the table chooses the candidate */
-export function start(context: Context, candidate: StartCandidate, withPods: Step): Step {
+export function withFirstData(context: Context, candidate: StartCandidate, withPods: Step): Step {
   const { facts } = context;
   // `promoteOnRequest` leaves a request that names a plain Redis.
   if (candidate.member === undefined && facts.masterService?.requests.promote === candidate.pod)
@@ -42,17 +42,20 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
   const progress = Object.values(readings).map(({ id, replay }) => `${id} ${replay?.progress?.done ?? 0}`);
   return timed(context, progress.join(), (waitedMs) => {
     const archive = inArchive(facts, candidate, waitedMs);
-    const row = startRowOf({
+    const sources: Sources = {
       pods: isOnlyLoaded ? "saved" : candidate.has,
       archive,
       from: facts.settings.from !== undefined,
       restored: restored !== undefined && (archive === "ahead" || isRestoreDisputed(facts)),
-    });
-    const { outcome } = row;
-    if (row.restored && restored !== undefined)
-      return halted(facts, REASON.HaltedSourcesDiffer, restoreQuestion(facts, restored, archive, row));
-    if (outcome === "ask") return halted(facts, REASON.HaltedSourcesDiffer, question(facts, candidate, archive, row));
-    if (outcome === "halt")
+    };
+    const { outcome } = startRowOf(sources);
+    if (outcome === "ask") {
+      const why = differenceOf(sources) ?? "";
+      const message =
+        sources.restored && restored ? restoreQuestion(facts, restored, archive, why) : question(facts, candidate, archive, why);
+      return halted(facts, REASON.HaltedSourcesDiffer, message);
+    }
+    if (outcome === "halt" && candidate.has === "partial")
       return halted(
         facts,
         REASON.HaltedArchiveRefused,
@@ -61,7 +64,8 @@ export function start(context: Context, candidate: StartCandidate, withPods: Ste
     const asking = askAboutVolumes(facts, candidate, archive);
     if (asking !== undefined) return asking;
     const notices = [...passedOver(facts, candidate, archive, outcome), ...(isOfGroup ? passedOverVolumes(facts) : [])];
-    if (outcome === "pods") return saying(notices, withPods);
+    // For a missing volume, `withPods` is the halt.
+    if (outcome === "pods" || outcome === "halt") return saying(notices, withPods);
     const { id, player, replay } = readings[outcome];
     if (player === undefined || !isChecked(replay)) return awaitCheck(facts, candidate, readings[outcome], waitedMs);
     const begin = mark({ id, step: "playing", phase: "unmonitor", source: outcome, ...playedBy(player), since: facts.wallTime });

@@ -1,0 +1,79 @@
+/** The PVC that a Deployment's manifest names gets a server again. */
+import { expect, test } from "vitest";
+import { decide } from "../../handlers/decide/decide.ts";
+import { freshMemory } from "../../model/memory.ts";
+import { expand } from "./expand.ts";
+import { START } from "./words.ts";
+
+const ONE = { a: "master 1000" };
+const TWO = { ...ONE, b: "replica a 1000" };
+const THREE = { ...TWO, c: "replica a 1000" };
+const TRIED = { times: [START], tries: 1, shortfall: 0 };
+const SCALED = { ...TRIED, scaled: "cache" };
+const ON_ORIGINAL = { pods: { b: "volume=data gate in-sync" }, pool: { idle: undefined, current: ["data-a", "data"] } };
+
+/** The pods are unchanged since the start. Each has a sibling and a node with its own name. */
+function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, rebalance = true }) {
+  const each = (line) => Object.fromEntries(Object.keys(redis).map((pod) => [pod, line(pod)]));
+  const factsAt = (time) => {
+    const facts = expand({
+      at: time,
+      redis,
+      pods: each((pod) => pods[pod] ?? `volume=data-${pod}`),
+      sentinels: each(() => "a 1"),
+      service: { selects: "a", record: "a epoch 1" },
+      pool: { original: "data", siblings: ["data-a"], current: ["data-a"], hasPlainPod: false, idle: "anywhere", ...pool },
+    });
+    const workload = { kind: "deployment", name: "cache" };
+    return {
+      ...facts,
+      members: facts.members.map((member) => ({ ...member, pod: { ...member.pod, node: member.pod.name, workload } })),
+      masterService: { ...facts.masterService, moves },
+      placement: { rebalance },
+      singlePodDeployments: [{ name: "cache", replicas: 1, isRollingOut: false, ...deployment }],
+    };
+  };
+  const { actions, notices } = decide(factsAt(at), decide(factsAt("0s"), freshMemory(START)).memory);
+  const words = {
+    evict: ({ pod }) => pod.name,
+    "scale-for-move": ({ replicas }) => replicas,
+    "record-moves": ({ record }) => record.tries,
+  };
+  return [
+    ...actions.flatMap((action) => (action.kind in words ? `${action.kind} ${words[action.kind](action)}` : [])),
+    ...notices.flatMap(({ reason, message }) => (message.includes("the PVC data up to date") ? reason : [])),
+  ].join(", ");
+}
+
+test.for([
+  ["the only pod gets a second one", {}, "scale-for-move 2, ReturningToClaim"],
+  ["but not right after a change", { at: "9s" }, "ReturningToClaim"],
+  ["nor during a rollout", { deployment: { isRollingOut: true } }, "ReturningToClaim"],
+  ["nor if the Deployment is about to grow", { deployment: { pendingReplicas: 3 } }, "ReturningToClaim"],
+  ["a server that saves nothing stays", { redis: { a: "master 1000 never-saves" } }, ""],
+  ["a PVC with a server needs nothing", { redis: TWO, ...ON_ORIGINAL }, ""],
+  [
+    "the second pod may sync for any time",
+    { at: "900s", redis: TWO, moves: SCALED, ...ON_ORIGINAL, pods: { b: "volume=data gate out-of-sync" } },
+    "ReturningToClaim",
+  ],
+  ["the Deployment is scaled back when it is Ready", { redis: TWO, moves: SCALED, ...ON_ORIGINAL }, "scale-for-move 1"],
+  ["or if it does not start", { at: "300s", redis: { ...ONE, b: "-" }, moves: SCALED }, "scale-for-move 1"],
+  ["or is not created", { at: "30s", moves: SCALED }, "scale-for-move 1"],
+  ["a move in vain is not repeated soon", { at: "60s", moves: TRIED }, "ClaimOutdated"],
+  ["but later", { at: "601s", moves: TRIED }, "scale-for-move 2, ReturningToClaim"],
+  ["one that has helped ends the back-off", { redis: TWO, moves: TRIED, ...ON_ORIGINAL }, "record-moves 0"],
+  ["of several pods, a replica is evicted", { redis: THREE }, "evict b, ReturningToClaim"],
+  ["that of the PVC's node comes first", { redis: THREE, pool: { idle: ["c"] } }, "evict c, ReturningToClaim"],
+  ["even if it is the master", { redis: THREE, pool: { idle: ["a"] } }, "evict a, ReturningToClaim"],
+  ["none while a pod does not work", { redis: { ...THREE, c: "refused" } }, ""],
+  ["none with --no-rebalance", { redis: THREE, rebalance: false }, "ClaimOutdated"],
+  ["none if no node can mount the PVC", { redis: THREE, pool: { idle: [] } }, "ClaimOutdated"],
+  [
+    "a PVC that the user has replaced is not overwritten",
+    { pool: { replaced: { name: "data", createdAt: START } } },
+    "ClaimOutdated",
+  ],
+])("%s", ([, situation, plan]) => {
+  expect(planAfter(situation)).toBe(plan);
+});
