@@ -11,6 +11,7 @@
 IDENTITY_BYTES=4096
 # How long after its hook a server that takes no more writes can still flush its append-only file.
 FLUSH_S=5
+EMPTY_BASE_BYTES=256
 
 stop_note() { line "$dir/.redis-ha-stop.rdb"; }
 
@@ -57,12 +58,13 @@ final_position() {
   line "$(own_field master_replid):$(own_field master_repl_offset)"
 }
 
-# Prints the `REPLID:OFFSET` that a save would have in its header now (rdb.c: rdbPopulateSaveInfo), or `none:0`.
+# Prints the `REPLID:OFFSET` that a save would have in its header now (rdb.c: rdbPopulateSaveInfo). The offset is 0 if
+# it may have none.
 position_of_save() {
   if [ "$(own_field role):$(own_field repl_backlog_active)" = master:1 ] || [ "$(own_field slave_repl_offset)" -gt 1 ] 2>/dev/null; then
     line "$(own_field master_replid):$(own_field master_repl_offset)"
   else
-    echo none:0
+    line "$(own_field master_replid):0"
   fi
 }
 
@@ -71,7 +73,8 @@ aof_line() {
   least=$(own_field aof_current_size)
   all_bytes=$(aof_files | while IFS= read -r name; do bytes_of "$name"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
   [ -n "$least" ] && [ "$all_bytes" -ge "$least" ] || return 0
-  [ "$all_bytes" -le "$(info_value persistence aof_current_size "$HA_LOCAL" "$HA_PORT")" ] || return 0
+  # Redis 7.0 does not count the empty base of its first start.
+  [ $((all_bytes - EMPTY_BASE_BYTES)) -le "$(info_value persistence aof_current_size "$HA_LOCAL" "$HA_PORT")" ] || return 0
   bytes=$(last_aof_bytes)
   line "aof $(aof_identity "$bytes") $bytes"
 }
@@ -101,9 +104,10 @@ was_written_in_stop() {
 # is_final_save POSITION: true if the snapshot continues from there. Without a position, only its time can tell.
 is_final_save() {
   saved=$(snapshot "$rdb" position)
-  : "${saved:=none 0}"
-  [ "${saved% *}" = "${1%:*}" ] && [ "${saved#* }" -ge "${1#*:}" ] || return 1
-  [ "$1" != none:0 ] || was_written_in_stop rdb "${REDIS_HA_GRACE_S:-30}"
+  case $saved in
+  '' | 'none 0') [ "${1#*:}" = 0 ] && was_written_in_stop rdb "${REDIS_HA_GRACE_S:-30}" ;;
+  *) [ "${saved% *}" = "${1%:*}" ] && [ "${saved#* }" -ge "${1#*:}" ] ;;
+  esac
 }
 
 # is_left_rdb IDENTITY POSITION
@@ -120,7 +124,7 @@ is_left_aof() {
 # its identity, as release 0.8.0 wrote it, can only rule a file out by its time.
 verdict_on() {
   # shellcheck disable=SC2046 # three more words
-  set -- "$@" $(grep -sExm 1 "$1 [0-9a-f:]+ ([0-9a-z]+:)?[0-9]{1,18}" "$(stop_note)")
+  set -- "$@" $(grep -sExm 1 "$1 [0-9a-f:]+ ([0-9a-f]+:)?[0-9]{1,18}" "$(stop_note)")
   if [ $# -eq 5 ]; then
     if "is_left_$1" "$4" "$5"; then echo saved; else echo copied; fi
   elif [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "${REDIS_HA_GRACE_S:-30}"; then

@@ -141,6 +141,7 @@ test.concurrent("a master's files are kept in the next pod on its volume too, an
   await start(third, "RDB");
   await follow(third, first);
   await diverge(first, second, "RDB");
+  await third.preStop(claimOf(third));
   for (const pod of [first, third]) {
     await crash(pod);
     await rm(join(pod.home, "redis/owner"));
@@ -381,7 +382,8 @@ test.concurrent.for(PERSISTENT)(
   },
 );
 
-const inFolder = (pod: Pod, command: string) => run("sh", ["-ec", command], { cwd: pod.data });
+const inFolder = (pod: Pod, command: string) =>
+  run("sh", ["-ec", command], { cwd: pod.data, env: { ...process.env, POD: pod.home } });
 const nameOf = (files) => (files === "RDB" ? "dump.rdb" : "appendonlydir");
 
 test.concurrent.for(PERSISTENT)("%s: a backup that is moved back with mv is a restore, and is kept", async (files, context) => {
@@ -434,6 +436,7 @@ test.concurrent.for([
     true,
   ],
   ["untouched ones are not", "true", false],
+  ["but in a new pod they are, because no note says who has written them", "rm $POD/redis/owner", true],
 ])("%s", async ([, command, isKept], context) => {
   const { second } = await pair(context, "AOF");
   await crash(second);

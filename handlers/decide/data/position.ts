@@ -29,11 +29,11 @@ export type Order = "newer" | "older" | "same" | "diverged" | "unknown";
  */
 export const NO_OFFSET = 1;
 
-/** Of a server of the group, or of a plain Redis. `second_repl_offset` is the first byte under the new ID. */
+/** Of a server of the group, or of a plain Redis. Without a fork INFO shows zeros. Its offset is the first byte under the new ID. */
 export const positionOf = ({ replid, offset, replid2, secondOffset = 0 }: RedisUp): Position => ({
   replid,
   offset,
-  fork: replid2 === "" ? undefined : { replid: replid2, offset: secondOffset - 1 },
+  fork: /^0*$/.test(replid2) ? undefined : { replid: replid2, offset: secondOffset - 1 },
 });
 
 /** How far the source has followed this history; undefined: it is not known to have followed it. */

@@ -117,17 +117,12 @@ function copies(files: Files, whose: string, backup: Pod) {
     const what = `${whose} backup, ${flags === "-Rp" ? "old" : "new"} times`;
     return [
       { way: `copied over the files: ${what}`, command: copy },
-      { way: `fetched into an empty folder: ${what}`, command: `rm -r ./*; [ -n "$(ls -A)" ] || ${copy}` },
+      { way: `fetched into an empty folder: ${what}`, command: `find . -mindepth 1 -delete; [ -n "$(ls -A)" ] || ${copy}` },
     ];
   });
   // As through an object store, whose download keeps the time of the upload.
   const twice = `mkdir ../store; cp -R ${backup.data}/${name} ../store; rm -r ./*; cp -Rp ../store/${name} .`;
-  const wiped = `find . -mindepth 1 -delete; cp -R ${backup.data}/${name} .`;
-  return [
-    ...direct,
-    { way: `copied into a folder without its note: ${whose} backup`, command: wiped },
-    { way: `copied twice: ${whose} backup, new times that were then kept`, command: twice },
-  ];
+  return [...direct, { way: `copied twice: ${whose} backup, new times that were then kept`, command: twice }];
 }
 
 /** @param scripts the boot scripts of another commit */

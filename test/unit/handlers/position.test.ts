@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { compare, type Order, type Position, supersedes } from "../../../handlers/decide/data/position.ts";
+import { compare, type Order, type Position, positionOf, supersedes } from "../../../handlers/decide/data/position.ts";
 import { SEED } from "../../seed.ts";
 
 const at = (replid: string, offset: number, fork?: [string, number]): Position => ({
@@ -26,6 +26,11 @@ test.for<[string, Position, Position, Order, boolean]>([
 ])("compared with %s", ([, one, other, order, wins]) => {
   expect([compare(one, other), compare(other, one)]).toEqual([order, REVERSE[order]]);
   expect([supersedes(one, other), wins && supersedes(other, one)]).toEqual([wins, false]);
+});
+
+test("two servers that were never promoted have no history in common", () => {
+  const [one, other] = ["A", "B"].map((replid) => positionOf({ replid, offset: 1, replid2: "0".repeat(40), secondOffset: -1 }));
+  expect(compare(one, other)).toBe("unknown");
 });
 
 test("every answer but `unknown` agrees with the writes that the sources really have", () => {
