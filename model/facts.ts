@@ -109,6 +109,8 @@ export interface PodFact extends ServerMemory, Reach {
   readonly slot: number | undefined;
   readonly roleLabel: string | undefined;
   readonly hasReadinessGate: boolean;
+  /** it has the condition Ready, which the kubelet sets some time after the readiness gate */
+  readonly isReady?: true;
   /** the kubelet reports that the Redis container is not ready */
   readonly unready?: true;
   /** how long that container can stay ready after its probe has begun to fail; absent: the probe is never skipped */

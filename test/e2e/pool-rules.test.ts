@@ -48,6 +48,7 @@ test(
     await plain.change("annotate", GROUP);
     await keepOnSibling(k8s, space.namespace);
     await waitForEvent(k8s, space.namespace, "group", "cache", REASON.ClaimOutdated, PATIENTLY);
+    await plain.untilGroup();
     await plain.keepsWritesOver(async () => {
       await plain.kubectl("delete", "deployment", "cache", "--cascade=foreground");
       expect(await space.apply({ yaml }).catch(messageOf)).toMatch(

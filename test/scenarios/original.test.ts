@@ -10,7 +10,7 @@ const TWO = { ...ONE, b: "replica a 1000" };
 const THREE = { ...TWO, c: "replica a 1000" };
 const TRIED = { times: [START], tries: 1, shortfall: 0 };
 const SCALED = { ...TRIED, scaled: "cache" };
-const ON_ORIGINAL = { pods: { b: "volume=data gate in-sync" }, pool: { idle: undefined, current: ["data-a", "data"] } };
+const ON_ORIGINAL = { pods: { b: "volume=data gate in-sync ready" }, pool: { idle: undefined, current: ["data-a", "data"] } };
 
 /** The pods are unchanged since the start. Each has a sibling and a node with its own name. */
 function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, rebalance = true }) {
@@ -58,11 +58,17 @@ test.for([
     "ReturningToClaim",
   ],
   ["the Deployment is scaled back when it is Ready", { redis: TWO, moves: SCALED, ...ON_ORIGINAL }, "scale-for-move 1"],
-  ["or if it does not start", { at: "300s", redis: { ...ONE, b: "-" }, moves: SCALED }, "scale-for-move 1"],
+  [
+    "but not before, or Kubernetes would delete that pod",
+    { redis: TWO, moves: SCALED, pods: { b: "volume=data gate in-sync" } },
+    "ReturningToClaim",
+  ],
+  ["it is scaled back if the pod does not start", { at: "300s", redis: { ...ONE, b: "-" }, moves: SCALED }, "scale-for-move 1"],
   ["or is not created", { at: "30s", moves: SCALED }, "scale-for-move 1"],
   ["a move in vain is not repeated soon", { at: "60s", moves: TRIED }, "ClaimOutdated"],
   ["but later", { at: "601s", moves: TRIED }, "scale-for-move 2, ReturningToClaim"],
   ["one that has helped ends the back-off", { redis: TWO, moves: TRIED, ...ON_ORIGINAL }, "record-moves 0"],
+  ["an outdated view of the pool does not", { moves: TRIED, pool: ON_ORIGINAL.pool }, ""],
   ["of several pods, a replica is evicted", { redis: THREE }, "evict b, ReturningToClaim"],
   ["that of the PVC's node comes first", { redis: THREE, pool: { idle: ["c"] } }, "evict c, ReturningToClaim"],
   ["even if it is the master", { redis: THREE, pool: { idle: ["a"] } }, "evict a, ReturningToClaim"],

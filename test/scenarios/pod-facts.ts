@@ -56,6 +56,7 @@ export function podOf(
     lacksSentinelLabel: words.has("unlisted"),
     hasReadinessGate: words.has("gate"),
     inSync: words.has("in-sync") ? true : words.has("out-of-sync") ? false : undefined,
+    ...(words.has("ready") && { isReady: true }),
     givenUp: words.has("given-up"),
     ...(mayEnd === undefined ? {} : { mayEnd: mayEnd === "yes" }),
     volume: words.text("volume"),

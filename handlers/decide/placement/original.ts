@@ -26,7 +26,7 @@ export const original: Policy = (context) => {
   if (record?.scaled !== undefined) return whileScaled(facts, pool, record, record.scaled);
   if (!isWhole(layout) || isMixed(layout)) return NOTHING;
   if (pool.idle === undefined) {
-    const hasHelped = record?.shortfall === 0 && record.tries > 0 && pool.current.includes(pool.original);
+    const hasHelped = record?.shortfall === 0 && record.tries > 0 && layout.pods.some(({ pod }) => pod.volume === pool.original);
     return hasHelped ? { actions: [{ kind: "record-moves", record: { ...record, tries: 0 } }] } : NOTHING;
   }
   // A server that saves nothing leaves no files to back up.
@@ -79,7 +79,7 @@ function moveOf(facts: GroupFacts, pool: PoolFact, { pods }: Layout): Action[] {
 function whileScaled(facts: GroupFacts, pool: PoolFact, record: MoveRecord, name: string): Step {
   const members = facts.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended);
   const second = members.find(({ pod }) => pod.volume === pool.original);
-  const isReady = second?.pod.roleLabel !== undefined && second.pod.inSync === true && !second.pod.unready;
+  const isReady = second?.pod.roleLabel !== undefined && second.pod.isReady === true;
   const waitedMs = Math.abs(facts.wallTime - (record.times[0] ?? 0));
   const hasStarted = second !== undefined && ownRedis(second) !== undefined;
   // With another number of pods, somebody has scaled the Deployment, or its pod was refused.

@@ -94,6 +94,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     roleLabel: labels[LABEL.role],
     hasReadinessGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,
     inSync: gate === undefined ? undefined : gate.status === "True",
+    ...(pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") && { isReady: true }),
     ...(isGivenUp(pod) && { givenUp: true }),
     ...mayEndOf(pod),
     ...ownProbeOf(pod),

@@ -50,9 +50,8 @@ export class PlainOnClaim extends Plain {
 /** Call it right after the annotation. The handlers then take their limit of moves for reached, so the original stays outdated. */
 export async function keepOnSibling(k8s: K8s, namespace: string): Promise<void> {
   const moves = JSON.stringify({ times: Array(SPREAD.limit.moves).fill(Date.now()), tries: 0, shortfall: 0 });
-  await waitUntil("the master Service", STEP_MS, () =>
-    k8s.kubectl(["-n", namespace, "annotate", "service", "cache-master", `${MARK.moves}=${moves}`]),
-  );
+  await waitUntil("the master Service", STEP_MS, () => k8s.kubectl(["-n", namespace, "get", "service", "cache-master"]));
+  await k8s.kubectl(["-n", namespace, "annotate", "services", "--all", `${MARK.moves}=${moves}`]);
 }
 
 /** As while the webhook is down, which then lets a plain Redis pass. */
