@@ -14,6 +14,7 @@ import type { BootReport } from "./servers/boot-report.ts";
 import type { CopyLoad, ServerMemory, Tuning } from "./servers/full-syncs.ts";
 import type { GuardReport } from "./servers/guard.ts";
 import type { KeptFiles } from "./servers/kept-files.ts";
+import type { Latency } from "./servers/latency.ts";
 import type { GroupSettings } from "./settings/settings.ts";
 import type { FailedCreate, Kill, Obstacle, Usage } from "./status/causes.ts";
 import type { FailedWrite, Rehearsal } from "./status/failed-writes.ts";
@@ -113,6 +114,10 @@ export interface PodFact extends ServerMemory, Reach {
   readonly unready?: true;
   /** how long that container can stay ready after its probe has begun to fail; absent: the probe is never skipped */
   readonly verdictMs?: number;
+  /** how long after its start the kubelet may first probe that container; absent: within a minute */
+  readonly firstProbeMs?: number;
+  /** that container's CPU limit, in cores */
+  readonly cpuLimit?: number;
   /** a readiness probe runs a command of the user, which may log in */
   readonly hasOwnProbe?: boolean;
   /** whether the readiness condition IN_SYNC_GATE in the pod's status is True; undefined: the condition is not set */
@@ -445,6 +450,10 @@ export interface GroupFacts extends OtherControllerFacts, DeploymentFacts, UserS
   /** by pod UID: the kubelet's last Event that names a cause; read only for pods whose status names none */
   readonly podEvents?: ReadonlyMap<string, Obstacle | Unread> | undefined;
   readonly failedCreate?: FailedCreate | undefined;
+  /** the Warnings about the group's objects, which no policy raises */
+  readonly standing?: readonly { readonly reason: string; readonly message: string }[];
+  /** the last measurement of the master, if that found it slow */
+  readonly latency?: Latency | undefined;
   /** absent: the places of the pods are not judged */
   readonly placement?: PlacementFacts | undefined;
   /** by pod UID, for members and outsiders */

@@ -260,7 +260,7 @@ const podName = ({ name, ip }: PodFact): string => `${name} (${ip ?? "no address
 export const firstMasterMessage = (pod: PodFact): string => `${podName(pod)} is the first master of the group`;
 
 /** The member that has this address now. If several pods have it, prefers a pod that still exists and has not ended. */
-export function memberAt(facts: GroupFacts, address: Address): MemberFact | undefined {
+export function memberAt(facts: Pick<GroupFacts, "members">, address: Address): MemberFact | undefined {
   const all = facts.members.filter((member) => sameAddress(addressOf(member), address) && member.pod.hasRedis);
   return all.find((member) => !member.pod.orphan && !member.pod.ended) ?? all[0];
 }

@@ -166,6 +166,7 @@ export const REASON = {
   BufferLimitReached: "BufferLimitReached",
   MasterUnreachable: "MasterUnreachable",
   MasterStalling: "MasterStalling",
+  MasterSlow: "MasterSlow",
   // the loop of a group, and the Lease
   ActFailed: "ActFailed",
   LeaseTaken: "LeaseTaken",
@@ -228,6 +229,7 @@ const CAUSES: readonly Reason[] = [
   REASON.BufferLimitReached,
   REASON.MasterUnreachable,
   REASON.MasterStalling,
+  REASON.MasterSlow,
   REASON.StartRefused,
   REASON.CannotSave,
   REASON.WritesAtReplica,

@@ -17,6 +17,8 @@ export { COPIES } from "./timing/full-syncs.ts";
 export { GUARD } from "./timing/guard.ts";
 // How far a replica may be behind.
 export { LAG } from "./timing/lag.ts";
+// When the master counts as slow.
+export { LATENCY } from "./timing/latency.ts";
 // The slow reads of a group, and its writes to Deployments.
 export { ARGO_CD_MS, LOOKUP_MS, WRITE_AGAIN_MS } from "./timing/lookups.ts";
 // The names of headless Services, and writes that reach a replica.

@@ -44,7 +44,8 @@ import { askRights } from "./rights.ts";
 import { readTlsSecrets } from "./tls-secrets.ts";
 import { groupOfWorkload } from "./workloads.ts";
 
-export async function gather(target: Target): Promise<Facts> {
+/** @param only the one group that will be checked */
+export async function gather(target: Target, only?: string): Promise<Facts> {
   const { kube, system, namespace } = target;
   const unread: string[] = [];
   const forbidden: string[] = [];
@@ -128,7 +129,7 @@ export async function gather(target: Target): Promise<Facts> {
     items<PodDisruptionBudget>("PodDisruptionBudgets", PATH.podDisruptionBudgets(namespace)),
     items<CoreEvent>("Events", PATH.events(namespace), { fieldSelector: `reason=${REASON.SelectorRepaired}` }),
     items<EndpointSlice>("the DNS Service", PATH.endpointSlices("kube-system"), { labelSelector: "k8s-app=kube-dns" }),
-    try_("the groups", readStatus(target)),
+    try_("the groups", readStatus(target, only)),
     try_("the rights of redis-ha", askRights(target, withGroups, withOwnHandlers)),
     readyz(target, own ?? []),
     readTlsSecrets(target, concerned, try_),

@@ -47,7 +47,7 @@ export interface Item {
 
 const hasDeployments = ({ deployments }: Facts): boolean => Object.values(deployments).every((one) => typeof one === "object");
 
-/** Only the handlers know the servers' state and settings, and only of the servers that answer. */
+/** The servers' state and settings are known only while the handlers report, and only of the servers that answer. */
 const hasLiveStatus = ({ groups }: Facts): boolean =>
   groups.length > 0 && groups.every(({ source, master }) => source !== "kubernetes" && master !== undefined);
 

@@ -10,7 +10,7 @@ import { groupOfWorkload } from "./workloads.ts";
 
 /** @throws Problem if the group does not exist */
 export async function gatherForGroup(target: Target, { namespace, cluster }: GroupName): Promise<Facts> {
-  const all = await gather({ ...target, namespace });
+  const all = await gather({ ...target, namespace }, cluster);
   const facts = aboutGroup(all, cluster);
   if (facts.groups.length + facts.pods.length + refusedPods(facts).length > 0 || facts.unread.length > 0) return facts;
   if (facts.forbidden?.includes("pods")) throw new Problem(`you may not list the pods of namespace ${namespace}`);

@@ -32,7 +32,7 @@ export function groupsIn({ pods, services }: Objects): GroupName[] {
   return [...found.values()].sort((a, b) => (`${a.namespace}/${a.cluster}` < `${b.namespace}/${b.cluster}` ? -1 : 1));
 }
 
-const inGroup =
+export const inGroup =
   ({ namespace, cluster }: GroupName) =>
   (object: Pod | Service): boolean =>
     object.metadata?.namespace === namespace && object.metadata.labels?.[LABEL.cluster] === cluster;

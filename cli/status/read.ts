@@ -1,34 +1,55 @@
 /** Reads the status of groups: from the handlers, or from Kubernetes if the handlers have no status. */
 
 import { userServices } from "../../handlers/observe/services/user-service.ts";
+import { fewAtOnce } from "../../kube/limits/few-at-once.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Service } from "../../kube/types.ts";
 import { headlessNames } from "../../model/adoption/services.ts";
-import { LABEL } from "../../model/names.ts";
+import { LABEL, PREFIX } from "../../model/names.ts";
 import type { GroupStatus } from "../../model/status/status.ts";
+import { type Intended, LEFT } from "../../model/status/writes.ts";
 import { Problem } from "../exit.ts";
 import type { GroupName, Target } from "../target.ts";
 import { fromHandlers } from "./from-handlers.ts";
-import { fromKubernetes, groupsIn, masterServiceOf, type Objects } from "./from-kubernetes.ts";
+import { fromKubernetes, groupsIn, inGroup, masterServiceOf, type Objects } from "./from-kubernetes.ts";
+import { withServers } from "./from-servers.ts";
 import { groupObjects } from "./objects.ts";
 import type { PrintedGroup } from "./printed.ts";
 import { askOrReadStored, UNCONFIRMED } from "./stored.ts";
 
-/** All groups of the target's namespace (or of all namespaces), sorted by name. */
-export async function readStatus(target: Target): Promise<PrintedGroup[]> {
+/** The number of groups whose servers are read at the same time. */
+const AT_ONCE = 4;
+
+/**
+ * All groups of the target's namespace (or of all namespaces), sorted by name.
+ * @param only the one group whose servers' figures are needed
+ */
+export async function readStatus(target: Target, only?: string): Promise<PrintedGroup[]> {
   const answer = await askOrReadStored(target);
   if (!answer.ok) return await fallback(target, answer.why);
   const groups = answer.groups.filter(({ namespace }) => target.namespace === undefined || namespace === target.namespace);
   const isComplete = answer.mayLackGroups !== true && groups.every(({ readAt }) => readAt !== undefined);
   const objects = isComplete ? { pods: [], services: [] } : await groupObjects(target, target.namespace);
-  const reported = groups.map((status) => printedGroup(status, objects, Date.now()));
+  const inTurn = fewAtOnce(AT_ONCE);
+  const completed = groups.map((status) =>
+    status.isStored && (only ?? status.cluster) === status.cluster
+      ? inTurn("", () => withServers(target, status, objects), { what: "reading the servers", withinMs: 60_000 }).catch(
+          () => status,
+        )
+      : status,
+  );
+  const reported = (await Promise.all(completed)).map((status) => printedGroup(status, objects, Date.now()));
   if (answer.mayLackGroups !== true) return reported;
   const answered = new Set(groups.map(({ namespace, cluster }) => `${namespace}/${cluster}`));
   const others = groupsIn(objects)
     .filter(({ namespace, cluster }) => !answered.has(`${namespace}/${cluster}`))
-    .map((group) => fromKubernetes(objects, group, "no status from the handlers of this namespace", Date.now()));
+    .map(
+      (group) =>
+        withoutPods(objects, group) ??
+        fromKubernetes(objects, group, "no status from the handlers of this namespace", Date.now()),
+    );
   return [...reported, ...others].sort((a, b) => (`${a.namespace}/${a.cluster}` < `${b.namespace}/${b.cluster}` ? -1 : 1));
 }
 
@@ -40,8 +61,10 @@ export async function readStatus(target: Target): Promise<PrintedGroup[]> {
 export function printedGroup(status: GroupStatus, objects: Objects, now: number): PrintedGroup {
   const { namespace, cluster, readAt, halted, notes, stillServing } = status;
   if (readAt !== undefined && status.isStored) {
-    const { pods } = fromKubernetes(objects, { namespace, cluster }, "", now);
-    const stored: PrintedGroup = { ...fromHandlers(status, readAt), source: "conditions", pods };
+    const reported = fromHandlers(status, readAt);
+    const answered = new Map(reported.pods.filter(({ offset }) => offset !== undefined).map((pod) => [pod.name, pod]));
+    const pods = fromKubernetes(objects, { namespace, cluster }, "", now).pods.map((pod) => answered.get(pod.name) ?? pod);
+    const stored: PrintedGroup = { ...reported, source: "conditions", pods };
     if (!status.isUnconfirmed) return stored;
     return { ...stored, sourceProblem: UNCONFIRMED, ...(stored.state === "ok" && { state: "unknown", isUnconfirmed: true }) };
   }
@@ -54,12 +77,13 @@ export function printedGroup(status: GroupStatus, objects: Objects, now: number)
 export async function readGroup(target: Target, name: GroupName): Promise<PrintedGroup> {
   const query = withLabels({ [LABEL.cluster]: name.cluster });
   const [all, services] = await Promise.all([
-    readStatus({ ...target, ...name }),
+    readStatus({ ...target, ...name }, name.cluster),
     listTrimmed<Service>(target.kube, PATH.services(name.namespace), query).catch(() => []),
   ]);
   const found = all.find(({ cluster }) => cluster === name.cluster);
   if (found !== undefined) return withOtherServices(found, services);
-  const stopped = await withoutPods(target, name);
+  const objects = await groupObjects(target, name.namespace).catch(() => undefined);
+  const stopped = objects && withoutPods(objects, name);
   if (stopped !== undefined) return stopped;
   const known = all.map(({ cluster }) => cluster).join(", ");
   throw new Problem(
@@ -80,13 +104,17 @@ function withOtherServices(group: PrintedGroup, services: readonly Service[]): P
   };
 }
 
-/** The handlers forget a group some minutes after its last pod, but its master Service stays. */
-async function withoutPods(target: Target, name: GroupName): Promise<PrintedGroup | undefined> {
-  const objects = await groupObjects(target, name.namespace).catch(() => undefined);
-  if (objects === undefined || masterServiceOf(objects, name) === undefined) return undefined;
+/** The handlers forget a group some minutes after its last pod, but its Services stay. Returns undefined if it has pods. */
+function withoutPods(objects: Objects, name: GroupName): PrintedGroup | undefined {
   const group = fromKubernetes(objects, name, "", Date.now());
-  if (group.pods.length > 0) return undefined;
-  const intended = { condition: "stopped", progress: "no pod runs, and only the group's Services are left" } as const;
+  // A Service that was given back selects the workload's pods, and no label of redis-ha.
+  const hasLeft = objects.services
+    .filter(inGroup(name))
+    .some(({ spec }) => spec?.selector !== undefined && !Object.keys(spec.selector).some((key) => key.startsWith(PREFIX)));
+  if (group.pods.length > 0 || (!hasLeft && masterServiceOf(objects, name) === undefined)) return undefined;
+  const intended: Intended = hasLeft
+    ? LEFT
+    : { condition: "stopped", progress: "no pod runs, and only the group's Services are left" };
   return { ...group, sourceProblem: undefined, state: "waiting", halted: undefined, intended };
 }
 

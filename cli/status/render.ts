@@ -119,7 +119,8 @@ function failoverLines(group: PrintedGroup, colors: Colors, verbose: boolean): s
   if (group.sentinels === undefined || group.intended !== undefined) return [];
   const { answering, known, needed } = group.sentinels;
   if (!verbose) return answering < Math.max(known, needed) ? [sentinelLine(group, colors)] : [];
-  const guards = keepsMasterless(group.restore) || group.source === "conditions" ? [] : guardLines(group.pods);
+  const isUnread = group.source === "conditions" && group.pods.every(({ offset }) => offset === undefined);
+  const guards = keepsMasterless(group.restore) || isUnread ? [] : guardLines(group.pods);
   return [sentinelLine(group, colors), ...announcementLines(group), ...guards];
 }
 

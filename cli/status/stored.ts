@@ -1,6 +1,6 @@
 /**
  * Reads the status of groups from the conditions of their master Services, for a user who may not reach the handlers. It has
- * the same verdict, but no offsets, keys or other figures of the servers.
+ * the same verdict, but no offsets, keys or other figures of the servers. from-servers.ts adds those.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { serviceFact } from "../../handlers/observe/services/service-fact.ts";

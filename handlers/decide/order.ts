@@ -13,6 +13,7 @@ import { kills } from "./diagnosis/kills.ts";
 import { limits } from "./diagnosis/limits.ts";
 import { longWork } from "./diagnosis/long-work.ts";
 import { serverErrors } from "./diagnosis/server-errors.ts";
+import { slowMaster } from "./diagnosis/slow.ts";
 import { stalling } from "./diagnosis/stalling.ts";
 import { stalls } from "./diagnosis/stalls.ts";
 import { startedEmpty } from "./diagnosis/started-empty.ts";
@@ -291,6 +292,7 @@ export const UPKEEP_POLICIES: readonly UpkeepPolicy[] = [
   },
   { policy: unreachedMaster, does: "reports sentinels that do not reach the running master", everyRound: true },
   { policy: stalling, does: "warns of a master that stalls again and again", everyRound: true },
+  { policy: slowMaster, does: "warns of a master whose clients have waited for a while", everyRound: true },
   { policy: withoutCopy, does: "reports a master whose writes reach no replica", everyRound: true },
   { policy: guardPauses, does: "reports each pause of writes by a guard", everyRound: true },
   { policy: kills, does: "reports servers that were killed, and evicted pods", everyRound: true },

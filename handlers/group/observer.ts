@@ -92,6 +92,7 @@ export class Observer {
     this.#withLookups = groupLookups({
       ...options,
       wake,
+      links: this.links,
       readAclLog: async (uid) => (await this.links.redisLink(uid)?.all([ACL_LOG]))?.[0],
       listReplicas: async (uid) => (await this.links.redisLink(uid)?.all([["CLIENT", "LIST", "TYPE", "replica"]]))?.[0],
     });
@@ -229,6 +230,7 @@ export class Observer {
       followers: source.followers?.() ?? [],
       serviceFlaw: service && unusable(service, source.pods()),
       failedWrites: failedWrites?.lasting() ?? [],
+      standing: this.#parts.notifier.standing,
       userServices: userServices(source.services?.() ?? []),
       selectingServices: source.selectingServices?.(),
       endpoints: source.endpoints.pods(),

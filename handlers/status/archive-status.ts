@@ -4,8 +4,10 @@ import type { GroupFacts, MemberFact } from "../../model/facts.ts";
 import { shortLocation } from "../../model/settings/archive-settings.ts";
 import type { ArchiveStatus, RestoreStatus } from "../../model/status/status.ts";
 
+type Known = Pick<GroupFacts, "settings" | "members" | "masterService">;
+
 /** Returns undefined for a group without an archive. */
-export function archiveStatus({ settings, members }: GroupFacts): ArchiveStatus | undefined {
+export function archiveStatus({ settings, members }: Known): ArchiveStatus | undefined {
   if (settings.archive === undefined) return undefined;
   // While the recording moves to another pod, two archivers report.
   const reach = ({ archiver }: MemberFact): number => archiver?.archive?.restorableUntil ?? 0;
@@ -23,7 +25,7 @@ export function archiveStatus({ settings, members }: GroupFacts): ArchiveStatus 
 }
 
 /** Returns undefined if the group was never restored. */
-export function restoreStatus({ masterService, members, settings }: GroupFacts): RestoreStatus | undefined {
+export function restoreStatus({ masterService, members, settings }: Known): RestoreStatus | undefined {
   if (masterService?.restoration === undefined) return undefined;
   const { id, step, source, time, pod, uid, since, message } = masterService.restoration;
   const replay = members.find((member) => member.pod.uid === uid)?.archiver?.replay;

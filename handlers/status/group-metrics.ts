@@ -45,6 +45,11 @@ const GAUGES: readonly GroupGauge[] = [
     value: ({ writes }) => writes && Number(writes.accepted),
   },
   {
+    name: "redis_ha_group_slow_ratio",
+    help: "The share of the time in which the master lets clients wait for 50 ms or more. 0 unless the Warning MasterSlow stands.",
+    value: (_, { plan }) => (plan?.memory.slow?.said === undefined ? 0 : plan.memory.slow.share),
+  },
+  {
     name: "redis_ha_group_memory_used_bytes",
     help: "The memory of the server that is nearest to the limit of its container: the larger of used_memory and used_memory_rss.",
     value: (_, view) => fullestServer(view)?.used,

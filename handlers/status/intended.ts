@@ -7,7 +7,7 @@ import type { Plan } from "../../model/plan.ts";
 import { isClaim, REASON } from "../../model/reasons.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { unreachedText } from "../../model/status/unreached.ts";
-import type { Intended, WorkloadsWant } from "../../model/status/writes.ts";
+import { type Intended, LEFT, type WorkloadsWant } from "../../model/status/writes.ts";
 import { listed } from "../../model/text/short.ts";
 import { STATUS } from "../../model/timing.ts";
 import { findMaster } from "../decide/find-master.ts";
@@ -46,8 +46,7 @@ function withoutPods(
 ): Intended | undefined {
   if (workloadsWant === "pods" || (workloadsWant === undefined && failedCreate !== undefined)) return undefined;
   const isGivenBack = masterService !== undefined && masterService.selector[LABEL.instance] === undefined;
-  if (workloadsWant === "plain-pods" || (workloadsWant === undefined && isGivenBack))
-    return { condition: "left", progress: "the workload runs without redis-ha again" };
+  if (workloadsWant === "plain-pods" || (workloadsWant === undefined && isGivenBack)) return LEFT;
   return { condition: "stopped", progress: "no pod runs, because the workload is scaled to 0 or deleted" };
 }
 

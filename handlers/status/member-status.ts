@@ -12,6 +12,9 @@ import { kubeletStatus } from "../../model/status/pod-remarks.ts";
 import type { Down, MemberStatus, MemoryStatus, RedisStatus, SentinelStatus } from "../../model/status/status.ts";
 import type { FoundMaster } from "../decide/find-master.ts";
 
+/** The command line has only these facts when it reads the servers for a team (cli/status/from-servers.ts). */
+type Known = Pick<GroupFacts, "group" | "members" | "nodes" | "at">;
+
 interface Lag {
   readonly lagBytes: number;
   readonly lagSeconds: number;
@@ -30,7 +33,7 @@ export function lagOf(member: MemberFact, found: FoundMaster): Lag | undefined {
   return { lagBytes: Math.max(0, found.redis.offset - offset), lagSeconds: seen.lagS };
 }
 
-export function memberStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster): MemberStatus {
+export function memberStatus(member: MemberFact, facts: Known, found: FoundMaster): MemberStatus {
   const { pod } = member;
   const zone = facts.nodes?.get(pod.node ?? "")?.zone;
   return {
@@ -62,7 +65,7 @@ function guardOf(member: MemberFact): Pick<MemberStatus, "guard"> {
   return isDisabled ? { guard: { state: "disabled", connected: 0, peers: 0, pauses: 0 } } : {};
 }
 
-function redisStatus(member: MemberFact, facts: GroupFacts, found: FoundMaster): RedisStatus | Down {
+function redisStatus(member: MemberFact, facts: Known, found: FoundMaster): RedisStatus | Down {
   const redis = ownRedis(member);
   if (redis === undefined) return downOf(member.redis, facts);
   const { role, master, linkUp, linkDownMs, syncing, loading, offset, keys } = redis;
@@ -114,7 +117,7 @@ const memoryOf = ({ bytes, maxmemory }: Usage, limit: number | undefined): Memor
   ...(maxmemory > 0 ? { maxmemoryBytes: maxmemory } : {}),
 });
 
-function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelStatus | Down {
+function sentinelStatus({ sentinel }: MemberFact, facts: Known): SentinelStatus | Down {
   if (sentinel?.state !== "up") return downOf(sentinel, facts);
   const flags = sentinel.master?.flags ?? [];
   return {
@@ -130,12 +133,12 @@ function sentinelStatus({ sentinel }: MemberFact, facts: GroupFacts): SentinelSt
  * The status of a server without a usable answer. Here the state `up` means that the answer may have come from another
  * pod at the same address (see `ownRedis`). So `up` is reported as `unknown`.
  */
-function downOf(fact: RedisDown | ServerDown | { readonly state: "up" } | undefined, { at }: GroupFacts): Down {
+function downOf(fact: RedisDown | ServerDown | { readonly state: "up" } | undefined, { at }: Known): Down {
   return fact === undefined || fact.state === "up"
     ? { state: "unknown", since: at }
     : { state: fact.state, since: at - fact.forMs };
 }
 
 /** Returns the name of the pod with this address, or "ip:port" if no member has the address. */
-const podOrAddress = (facts: GroupFacts, address: Address): string =>
+const podOrAddress = (facts: Known, address: Address): string =>
   memberAt(facts, address)?.pod.name ?? `${address.ip}:${address.port}`;

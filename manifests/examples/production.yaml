@@ -61,7 +61,7 @@ spec:
         - name: redis
           # Never "latest": an older server cannot read the data of a newer one.
           image: docker.io/library/redis:7
-          # A full server refuses writes. For a cache, use --maxmemory-policy allkeys-lru.
+          # A full server refuses writes. If every key may be lost, use --maxmemory-policy allkeys-lru.
           args: [--appendonly, "yes", --maxmemory, 512mb, --maxmemory-policy, noeviction]
           ports:
             - name: redis

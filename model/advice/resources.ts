@@ -37,9 +37,8 @@ export const ON_RESOURCES = {
   raiseContainerMemory: change(() => "raise the memory limit of this container"),
   useRedisUnits: change(() => "write a whole number with kb, mb or gb, such as 512mb"),
   fitMaxmemory: change((limit: number) => `raise the limit, or use ${Math.max(1, Math.floor(limit / 2 / MIB))}mb`),
-  makeRoomInMemory: change(
-    () => "delete keys, or raise maxmemory and the container's memory limit. For a cache, set maxmemory-policy allkeys-lru",
-  ),
+  // It names no other maxmemory-policy, because nothing shows whether a key is a queue.
+  makeRoomInMemory: change(() => "delete keys, or raise maxmemory and the container's memory limit"),
   allowMoreClients: change(() => "raise maxclients, or make the clients' connection pools smaller"),
   raiseReplicaBuffer: change(
     (pod: string) =>

@@ -43,6 +43,8 @@ export interface Usage {
   readonly policy: string;
   /** the keys with a time to live, which alone a `volatile-` policy can evict */
   readonly expiringKeys: number;
+  /** since its start; absent: none */
+  readonly evictedKeys?: number;
   readonly clients: number;
   /** the clients that wait in a blocking command, or for the end of a pause */
   readonly blockedClients: number;
@@ -85,6 +87,8 @@ export interface RepeatedMessage {
   readonly seenAt: number;
 }
 
+export type LimitMessage = RepeatedMessage & { readonly stage?: boolean | undefined };
+
 /** The texts about a kill. */
 export interface ExplainedKill {
   readonly said: string;
@@ -99,13 +103,13 @@ export interface CausesMemory {
   readonly progress?: ReadonlyMap<string, PodProgress> | undefined;
   /** by pod UID */
   readonly work?: ReadonlyMap<string, WatchedWork> | undefined;
-  /** since when redis-ha has reported that it waits */
+  /** since when redis-ha has waited without progress; in the future during a wait with a known end */
   readonly waitingSince?: number | undefined;
   readonly stall?: RepeatedMessage | undefined;
   /** the recent kills by pod name. They are kept because a workload deletes an evicted pod */
   readonly kills?: ReadonlyMap<string, Kill & ExplainedKill> | undefined;
   /** by reason */
-  readonly limits?: ReadonlyMap<string, RepeatedMessage> | undefined;
+  readonly limits?: ReadonlyMap<string, LimitMessage> | undefined;
   /** the last counters of each server, by run ID */
   readonly enforced?: ReadonlyMap<string, Usage["enforced"]> | undefined;
   /** when each of these counters last rose, by run ID */
@@ -116,6 +120,7 @@ export interface CausesMemory {
   /** since when too few sentinels have reached the confirmed master with this pod UID */
   readonly unreached?: { readonly uid: string; readonly since: number } | undefined;
   readonly silence?: Silence | undefined;
+  readonly slow?: SlowSpell | undefined;
 }
 
 /** The recent stalls of the master with this run ID. */
@@ -124,6 +129,17 @@ export interface Silence {
   readonly spans: readonly { readonly from: number; readonly to: number }[];
   /** since when they have added up to too much */
   readonly tooLongSince: number | undefined;
+}
+
+/** The slow measurements of the master in the pod with this UID, without a long gap. */
+export interface SlowSpell {
+  readonly uid: string;
+  readonly since: number;
+  /** the time and the share of the last one */
+  readonly at: number;
+  readonly share: number;
+  /** absent: it is too short for a Warning. `seenAt` is when the text was written */
+  readonly said?: RepeatedMessage | undefined;
 }
 
 const HELP = ". What helps: ";

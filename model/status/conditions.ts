@@ -7,7 +7,7 @@ import type { GroupStatus } from "./status.ts";
 import { firstLine, verdictOf } from "./verdict.ts";
 
 export const CONDITION = {
-  /** true while a write through the master Service works */
+  /** true while a write through this Service works. Each Service that follows the master Service has it too */
   ready: "redis-ha.io/Ready",
   /** its message is `Details` as JSON, for the program */
   details: "redis-ha.io/Details",
@@ -19,6 +19,14 @@ export interface Condition {
   readonly reason: string;
   readonly message: string;
 }
+
+/** For a Service that should follow the master Service, and selects other pods. */
+export const NOT_MOVED: Condition = {
+  type: CONDITION.ready,
+  status: "False",
+  reason: "waiting",
+  message: "this Service does not lead to the master yet",
+};
 
 /** The fields of a status that stay the same while nothing happens to the group. */
 const STEADY = [
@@ -36,6 +44,8 @@ const STEADY = [
   "warnings",
   "halted",
   "blocked",
+  "announcement",
+  "runTime",
 ] as const;
 
 export type Details = Pick<GroupStatus, (typeof STEADY)[number] | "notes" | "successors"> & {

@@ -51,3 +51,5 @@ export interface Intended {
 
 /** What the workloads of a group without pods ask for. "pods": they want pods of the group, and get none. */
 export type WorkloadsWant = "pods" | "plain-pods" | "nothing";
+
+export const LEFT: Intended = { condition: "left", progress: "the workload runs without redis-ha again" };

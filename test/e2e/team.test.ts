@@ -50,6 +50,18 @@ test("a team waits for its group, reads its verdict, and changes it", async ({ k
     );
   });
 
+  const figures = async (who) => {
+    const [{ pods }] = JSON.parse((await who("status", "cache", "--json")).stdout);
+    const byName = pods.toSorted((a, b) => a.name.localeCompare(b.name));
+    return byName.map(({ version, hasPassword, appendOnly, memory }) => [
+      version,
+      hasPassword,
+      appendOnly,
+      memory?.usedBytes > 0,
+    ]);
+  };
+  await waitUntil("the same figures for all", WHOLE_MS, async () => expect(await figures(team)).toEqual(await figures(admin)));
+
   // The pod proxy calls the pod's own address, as any other pod would.
   const [handlers] = await handlerPods({ kube: k8s.kube, system: SYSTEM });
   const codes = ["groups", "timelines", "page/stream", "", "metrics", "readyz"].map(async (path) => {

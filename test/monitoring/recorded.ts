@@ -72,12 +72,19 @@ const ROUNDS: readonly (readonly [name: string, Round, raises: Readonly<Record<s
     { RedisHaWritesRefused: { cause: "maxmemory" }, RedisHaNearLimit: { reason: "MaxmemoryReached" } },
   ],
   ["a full cache that evicts", { info: { a: { ...FULL, maxmemory_policy: "allkeys-lru" } } }, {}],
+  [
+    "a queue evicts the sessions",
+    { redis: { a: "master 1000 keys=9" }, info: { a: { ...FULL, maxmemory_policy: "volatile-lru", db0: "keys=9,expires=8" } } },
+    { RedisHaNearLimit: { reason: "MaxmemoryReached" } },
+  ],
   ["a replica cannot save", { redis: { b: "replica a 1000 cannot-save" } }, { RedisHaWarningStands: { reason: "CannotSave" } }],
   ["an adoption that copies", ADOPTION, {}],
   ["scaled to 0", STOPPED, {}],
   ["left", { ...STOPPED, workloadsWant: "plain-pods" }, {}],
   ["the workload gets no pods", { ...STOPPED, workloadsWant: "pods" }, { RedisHaGroupMasterless: {}, RedisHaQuorumLost: {} }],
 ];
+
+const SLOW: readonly Round[] = ["0s", "10s", "20s"].map((at) => ({ at, slow: "command=KEYS" }));
 
 const SAMPLE = /^(\w+)(?:\{(.*)\})? (\S+)$/;
 
@@ -109,6 +116,7 @@ export async function recordedTests(ruleFile: string): Promise<object> {
       testOf(name, await exposition(situation, certificateUntil), Object.fromEntries(raises.map((alert) => [alert, {}]))),
     ),
     ...ROUNDS.map(async ([name, round, raises]) => testOf(name, await expositionOf(viewAfter(round)), raises)),
+    testOf("a master that stays slow", await expositionOf(viewAfter(...SLOW)), { RedisHaSlow: {} }),
   ];
   return { rule_files: [ruleFile], evaluation_interval: `${EVERY_S}s`, tests: await Promise.all(tests) };
 }

@@ -234,6 +234,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: shop, group: cache, reason: Stalled }
 
+  - name: one master stays slow, and another runs a batch of one minute
+    interval: 15s
+    input_series:
+      - { series: 'redis_ha_group_slow_ratio{pod="one",namespace="shop",group="cache"}', values: "0.8x60" }
+      - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="cache",reason="MasterSlow"}', values: "1x60" }
+      - { series: 'redis_ha_group_slow_ratio{pod="one",namespace="shop",group="carts"}', values: "0.9x5 0x54" }
+      - { series: 'redis_ha_group_warning{pod="one",namespace="shop",group="carts",reason="MasterSlow"}', values: "1x5 stale" }
+    alert_rule_test:
+      - { eval_time: 75s, alertname: RedisHaSlow, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: RedisHaSlow
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, group: cache }
+      - { eval_time: 11m, alertname: RedisHaWarningStands, exp_alerts: [] }
+
   - name: clients go on writing to a replica, and those of another group soon stop
     interval: 15s
     input_series:

@@ -63,6 +63,8 @@ export interface Situation {
   readonly rehearsal?: string;
   /** since when the real patch of the master Service fails */
   readonly routeFailsSince?: string | null;
+  /** this round has a new measurement that found the master slow, such as `command=KEYS cores=1` */
+  readonly slow?: string | null;
   /** the time until kube-proxy can apply the next Service change, in ms; default 0 */
   readonly proxiesFreeInMs?: number;
 }
@@ -164,6 +166,7 @@ export function expand(situation: Situation, ordered = ""): GroupFacts {
     ...refusalsOf(situation, masterService?.name ?? ""),
     endpoints: endpointsOf(situation.service, pods),
     pauses: new Map(Object.entries(situation.pauses ?? {}).map(([name, state]) => [`uid-${name}`, state])),
+    latency: situation.slow == null ? undefined : latencyOf(new Words(situation.slow), at),
     hint: hintOf(situation.hint),
     epochHeard: situation.epochHeard ?? 0,
   };
@@ -183,6 +186,19 @@ function refusalsOf({ rehearsal, routeFailsSince }: Situation, name: string): Pi
       ...(isRefused || isPassing ? [{ ...write, isRehearsal: true, isPassing }] : []),
       ...(routeFailsSince == null ? [] : [{ ...write, isRehearsal: false }]),
     ],
+  };
+}
+
+function latencyOf(words: Words, at: number): GroupFacts["latency"] {
+  const name = words.text("command");
+  const ms = words.number("ms", 400);
+  return {
+    ...{ at, waitedMs: 1600, share: 0.8, longestMs: 400 },
+    commands: name === undefined ? [] : Array(words.number("times", 4)).fill({ name, client: "10.0.1.7 (report)", ms }),
+    cores: words.number("cores", 0),
+    forkMs: words.number("fork", 0) ?? 0,
+    hasChild: words.has("child"),
+    isFsyncLate: words.has("fsync-late"),
   };
 }
 

@@ -6,6 +6,7 @@ import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../
 import { PLACEHOLDER } from "../../model/names.ts";
 import { GUARD_STANDINGS } from "../../model/servers/guard.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
+import { MIB } from "../../model/text/amounts.ts";
 import { idOf } from "./archiver-facts.ts";
 import { podOf } from "./pod-facts.ts";
 import { ipOf, type Lines, START, split, Words } from "./words.ts";
@@ -146,15 +147,20 @@ function changesOf(words: Words): Pick<RedisUp, "copyLoad"> {
   return { copyLoad: { changes: words.number("changes", 0), inputBytes: 0, backlogBytes: 0, bufferBytes: 0, nodeBytes: 0 } };
 }
 
-/** `readonly=3`, `noscript=3`, `scripts=1`, `noauth=3`, `loaded=10`: the counters of INFO. */
+/** `readonly=3`, `noscript=3`, `scripts=1`, `noauth=3`, `loaded=10`, `policy=allkeys-lru used=95 expires=3 evicted=3`: the counters of INFO. */
 function errorsOf(words: Words): Pick<RedisUp, "usage"> {
-  if (["readonly", "noscript", "noauth", "loaded"].every((name) => words.text(name) === undefined)) return {};
+  if (["readonly", "noscript", "noauth", "loaded", "policy"].every((name) => words.text(name) === undefined)) return {};
   const info = new Map([
     ["errorstat_READONLY", `count=${words.number("readonly", 0)}`],
     ["errorstat_NOSCRIPT", `count=${words.number("noscript", 0)}`],
     ["errorstat_NOAUTH", `count=${words.number("noauth", 0)}`],
     ["loading_loaded_bytes", `${words.number("loaded", 0)}`],
     ["number_of_cached_scripts", `${words.number("scripts", 0)}`],
+    ["maxmemory_policy", words.text("policy") ?? ""],
+    ["maxmemory", `${words.text("policy") === undefined ? 0 : 100 * MIB}`],
+    ["used_memory", `${(words.number("used", 0) ?? 0) * MIB}`],
+    ["evicted_keys", `${words.number("evicted", 0)}`],
+    ["db0", `expires=${words.number("expires", 0)}`],
   ]);
   return { usage: usageOf(info, (text) => Number(text ?? 0)) };
 }

@@ -5,8 +5,9 @@ import type { PodFact, RedisUp } from "../../../model/facts.ts";
 import { redisUp } from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import { REASON, type Reason } from "../../../model/reasons.ts";
-import { type RepeatedMessage, type Usage, withHelp } from "../../../model/status/causes.ts";
+import { type LimitMessage, type Usage, withHelp } from "../../../model/status/causes.ts";
 import { mebibytes } from "../../../model/status/pod-remarks.ts";
+import { plural } from "../../../model/text/plural.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import type { Policy } from "../policy.ts";
 import { moreMemory } from "./what-helps.ts";
@@ -26,6 +27,10 @@ export const HELP = {
 /** Whether a server uses so much of maxmemory or maxclients that it gets a warning. */
 export const isNearLimit = (used: number, limit: number): boolean => used >= limit * WARN_AT.server;
 
+/** Whether the server may evict each of its keys, so that no write fails at maxmemory. A `volatile-` policy needs an expiry. */
+export const isCache = ({ keys }: RedisUp, { policy, expiringKeys }: Usage): boolean =>
+  policy.startsWith("allkeys-") || (policy.startsWith("volatile-") && expiringKeys >= keys);
+
 type Counter = keyof Usage["enforced"];
 
 /** When the server last refused a client because of this limit; -Infinity if this process has never seen that. */
@@ -44,6 +49,8 @@ interface Limit {
   readonly excess?: (server: Server) => number | undefined;
   /** the counters that rise when the server enforces the limit */
   readonly counters: readonly Counter[];
+  /** a change of this value renews the message, which otherwise stays as it was */
+  readonly stage?: (server: Server) => boolean;
   readonly message: (server: Server, risen: readonly string[]) => string;
 }
 
@@ -56,6 +63,13 @@ function memoryLowAt({ pod: { memoryLimit = Number.POSITIVE_INFINITY }, usage }:
   if (usage.policy === "noeviction" || maxmemoryShare >= WARN_AT.container) return WARN_AT.container;
   const usualShare = Math.min(maxmemoryShare + FULL_CACHE.overhead, FULL_CACHE.atMost);
   return Math.max(WARN_AT.container, usualShare);
+}
+
+function atMaxmemory({ policy, evictedKeys }: Usage): string {
+  if (!policy.startsWith("volatile-")) return "At the limit";
+  const evicts =
+    evictedKeys === undefined ? "At the limit it evicts" : `It has evicted ${plural(evictedKeys, "key")}, and goes on to evict`;
+  return `${evicts} keys that have an expiry, such as sessions. When only the others are left,`;
 }
 
 const LIMITS: readonly Limit[] = [
@@ -71,15 +85,15 @@ const LIMITS: readonly Limit[] = [
   },
   {
     reason: REASON.MaxmemoryReached,
-    // A cache that evicts keys is meant to be full. A replica ignores maxmemory.
+    // A cache is meant to be full. INFO does not say how large the keys without an expiry are: one of them can be a queue
+    // that fills the memory. A replica ignores maxmemory.
     excess: ({ redis, usage }) =>
-      redis.role === "master" && usage.policy === "noeviction"
-        ? over(usage.dataBytes, usage.maxmemory, WARN_AT.server)
-        : undefined,
+      redis.role === "master" && !isCache(redis, usage) ? over(usage.dataBytes, usage.maxmemory, WARN_AT.server) : undefined,
     counters: ["maxmemory"],
+    stage: ({ usage }) => usage.evictedKeys !== undefined,
     message: ({ pod, usage }) =>
       withHelp(
-        `pod ${pod.name} has reached ${mebibytes(usage.dataBytes)} of its maxmemory of ${mebibytes(usage.maxmemory)}, with maxmemory-policy ${usage.policy}. At the limit writes fail: "OOM command not allowed when used memory > 'maxmemory'"`,
+        `pod ${pod.name} has reached ${mebibytes(usage.dataBytes)} of its maxmemory of ${mebibytes(usage.maxmemory)}, with maxmemory-policy ${usage.policy}. ${atMaxmemory(usage)} writes fail: "OOM command not allowed when used memory > 'maxmemory'"`,
         HELP.maxmemory,
       ),
   },
@@ -118,8 +132,8 @@ export const limits: Policy = ({ facts, memory }) => {
     .sort((a, b) => Number(b.redis.role === "master") - Number(a.redis.role === "master"));
   const risen = ({ redis, usage }: Server, counters: readonly Counter[]): Counter[] =>
     counters.filter((name) => usage.enforced[name] > (memory.enforced?.get(redis.runId)?.[name] ?? Number.POSITIVE_INFINITY));
-  const repeated = new Map<string, RepeatedMessage>();
-  const notices = LIMITS.flatMap(({ reason, excess, counters, message }) => {
+  const repeated = new Map<string, LimitMessage>();
+  const notices = LIMITS.flatMap(({ reason, excess, counters, stage, message }) => {
     // The subject of a message is the UID of the pod that it names. The message ends with that pod.
     const last = memory.limits?.get(reason);
     const before = facts.members.some(({ pod }) => pod.uid === last?.subject) ? last : undefined;
@@ -128,7 +142,8 @@ export const limits: Policy = ({ facts, memory }) => {
     const same = affected.find(({ pod }) => pod.uid === before?.subject);
     const server = same ?? affected[0];
     const now = server && {
-      message: (same && before?.message) ?? message(server, risen(server, counters)),
+      message: same && before && before.stage === stage?.(same) ? before.message : message(server, risen(server, counters)),
+      stage: stage?.(server),
       subject: server.pod.uid,
       seenAt: facts.at,
     };

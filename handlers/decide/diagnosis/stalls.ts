@@ -2,7 +2,7 @@
 
 import { adviceForRefusal } from "../../../model/advice/by-words.ts";
 import { ADVICE } from "../../../model/advice/catalogue.ts";
-import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
+import type { GroupFacts, MemberFact, PodFact, RedisUp } from "../../../model/facts.ts";
 import { lastAnswer, ownRedis } from "../../../model/members.ts";
 import { INJECTED } from "../../../model/names.ts";
 import type { Notice } from "../../../model/plan.ts";
@@ -43,12 +43,17 @@ export const stalls: Policy = (context) => {
   const { facts, found, memory, notices = [] } = context;
   const progress = podProgressOf(facts, found.kind === "confirmed", memory);
   const wait = facts.members.length === 0 ? undefined : notices.find(({ reason }) => WAITS.has(reason));
-  const waitingSince = wait === undefined ? undefined : (memory.waitingSince ?? facts.at);
+  // A pod that has finished its work has no progress any more, so the wait must remember when that last got on.
+  const movedAt = [...progress.values()].map(({ at }) => at);
+  const waitingSince = wait && Math.max(memory.waitingSince ?? facts.at, deliberateUntil(context, wait), ...movedAt);
   const standing = facts.members.filter(({ pod }) => {
     const own = progress.get(pod.uid);
-    return own !== undefined && (lacksImage(pod) || facts.at >= stallsAt(own) + (pod.terminating ? pod.graceMs : 0));
+    return own !== undefined && (lacksImage(pod) || facts.at >= podStallsAt(pod, own));
   });
-  const waitStallsAt = Math.max(...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt));
+  const waitStallsAt = Math.max(
+    ...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt),
+    ...facts.members.map(({ pod }) => (progress.get(pod.uid)?.at ?? 0) + probeDelayMs(pod)),
+  );
   const refused = ofFailedCreate(facts);
   const waited = wait !== undefined && facts.at >= waitStallsAt ? ofWait(context, wait) : undefined;
   const now = standing.length > 0 ? ofPods(context, standing, progress) : (refused ?? waited);
@@ -60,6 +65,16 @@ export const stalls: Policy = (context) => {
     memory: { progress: progress.size === 0 ? undefined : progress, waitingSince, stall },
   };
 };
+
+const probeDelayMs = ({ obstacle, firstProbeMs = 0 }: PodFact): number =>
+  obstacle?.reason === "ContainersNotReady" ? firstProbeMs : 0;
+
+const podStallsAt = (pod: PodFact, own: PodProgress): number =>
+  Math.max(stallsAt(own) + (pod.terminating ? pod.graceMs : 0), own.at + probeDelayMs(pod));
+
+/** An adoption waits for a fresh result of the new pod's readiness probe, however rarely that runs. */
+const deliberateUntil = ({ memory }: Context, { reason }: Notice): number =>
+  reason === REASON.Adopting ? (memory.adopter?.judgedAt ?? 0) : 0;
 
 /** Keeps the message while its cause comes back again and again, as in a crash loop. */
 function keepMessage(before: RepeatedMessage | undefined, now: RepeatedMessage): RepeatedMessage {
@@ -87,13 +102,18 @@ export const failedCreateMessage = ({ workload, message, help }: FailedCreate): 
     help ?? adviceForRefusal(message, undefined).text,
   );
 
-function ofFailedCreate({ failedCreate, members, wallTime, at }: GroupFacts): RepeatedMessage | undefined {
+function lastingFailedCreate({ failedCreate, members, wallTime }: GroupFacts): FailedCreate | undefined {
   if (failedCreate === undefined) return undefined;
-  const { since, last, workload } = failedCreate;
+  const { since, last } = failedCreate;
   // A controller doubles its pause after each try. If the next try is overdue, or a pod has come since, it is over.
   const isOver = wallTime - last > last - since + CAUSES.stallMs || members.some(({ pod }) => pod.createdAt >= last);
-  if (isOver || wallTime - since < CAUSES.stallMs) return undefined;
-  return { message: failedCreateMessage(failedCreate), subject: workload, seenAt: at };
+  return isOver ? undefined : failedCreate;
+}
+
+function ofFailedCreate(facts: GroupFacts): RepeatedMessage | undefined {
+  const failed = lastingFailedCreate(facts);
+  if (failed === undefined || facts.wallTime - failed.since < CAUSES.stallMs) return undefined;
+  return { message: failedCreateMessage(failed), subject: failed.workload, seenAt: facts.at };
 }
 
 /** Whether another Warning of this round already says why the pod stands still. */
@@ -117,7 +137,8 @@ function ofPods(
   if (member === undefined || (!isReported(member) && isExplained(context, member))) return undefined;
   const { pod } = member;
   if (!isReported(member) && facts.podEvents?.get(pod.uid) === "unread") return undefined;
-  const { kind, words, help } = causeOf(context, member, progress.get(pod.uid));
+  const seen = causeOf(context, member, progress.get(pod.uid));
+  const { kind, words, help } = knownCause(context, member, seen.kind) ?? seen;
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
   const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
   const fault = lacksImage(pod) ? "cannot start" : "has made no progress for a minute";
@@ -126,6 +147,25 @@ function ofPods(
     subject: `${pod.uid} ${kind}`,
     seenAt: facts.at,
   };
+}
+
+/** The cause behind a symptom of this kind, if another message has it. */
+function knownCause({ facts, found, notices = [] }: Context, member: MemberFact, kind: string): Cause | undefined {
+  if (kind === "denied") {
+    const isPlainDenied = facts.outsiders.some(({ redis }) => redis.state === "denied");
+    const known =
+      facts.standing?.find(({ reason }) => reason === REASON.GroupCertificateUnusable) ??
+      notices.find(({ reason }) => reason === REASON.Adopting && isPlainDenied);
+    return known && { kind: known.reason, words: `it refuses redis-ha, and ${known.message}`, help: "correct that Secret first" };
+  }
+  // A pod that has the data fails its probe by itself. Any other may only lack the group's other pods or Services.
+  if (kind !== "ContainersNotReady" || found.kind === "confirmed" || ownRedis(member)?.linkUp === true) return undefined;
+  const write = facts.failedWrites?.find(({ purpose }) => purpose === "service" || purpose === "secret" || purpose === "record");
+  const create = lastingFailedCreate(facts);
+  const refusal = create?.message ?? write?.answer;
+  if (refusal === undefined) return undefined;
+  const words = `it waits for ${create === undefined ? write?.name : `the pods of ${create.workload}`}, and the API server says: ${refusal}`;
+  return { kind: "refusal", words, help: create?.help ?? adviceForRefusal(refusal, undefined).text };
 }
 
 /** With these reasons the pod's status names no cause. The kubelet writes the cause into an Event. */

@@ -4,6 +4,7 @@ import { serverOf } from "../../../model/advice/servers.ts";
 import type { GroupFacts } from "../../../model/facts.ts";
 import type { ServerMemory } from "../../../model/servers/full-syncs.ts";
 import { MIB } from "../../../model/text/amounts.ts";
+import { isCache } from "../diagnosis/limits.ts";
 import { lowestLimitOf } from "../rules/sync-tuning.ts";
 import { LEAST_STEP, largestBuffer } from "./buffers.ts";
 import { hasGaps, type Source } from "./source.ts";
@@ -17,8 +18,7 @@ export const resizeCommand = (namespace: string, { name, resize }: NamedPod, byt
   resize && ADVICE.resizePod(namespace, name, resize, bytes).text;
 
 /** Whether a lower maxmemory costs the server only keys that it may evict, and no write. */
-const evicts = ({ usage: { maxmemory, policy, expiringKeys }, redis }: Source): boolean =>
-  maxmemory > 0 && (policy.startsWith("allkeys-") || (policy.startsWith("volatile-") && expiringKeys >= 0.9 * redis.keys));
+const evicts = ({ usage, redis }: Source): boolean => usage.maxmemory > 0 && isCache(redis, usage);
 
 /** About what a server's RSS has besides its data: the program, its libraries and the allocator's own tables. */
 const PROGRAM_BYTES = 16 * MIB;

@@ -7,6 +7,7 @@ import { lookUpArgoDrift } from "./argo-drift.ts";
 import { lookUpCurrentRevision } from "./current-revision.ts";
 import { lookUpDeploymentsAtWork, lookUpMastersDeployment, lookUpSinglePodDeployments } from "./deployments.ts";
 import { type ListReplicas, lookUpForeignReplicas } from "./foreign-replicas.ts";
+import { type LatencyOptions, lookUpLatency } from "./latency.ts";
 import { lookUpPasswordWorkloads } from "./password-workloads.ts";
 import { lookUpPodEvents } from "./pod-events.ts";
 import { lookUpRefusedLogins } from "./refused-logins.ts";
@@ -14,7 +15,7 @@ import { lookUpRehearsal } from "./rehearsal.ts";
 import { lookUpServiceCandidates } from "./service-candidates.ts";
 import { lookUpScale } from "./workload-scales.ts";
 
-export interface LookupOptions extends GroupOptions {
+export interface LookupOptions extends GroupOptions, Pick<LatencyOptions, "links"> {
   readonly listReplicas: ListReplicas;
   readonly readAclLog: (uid: string) => Promise<unknown>;
   /** starts a round, for an answer that a change of master waits for */
@@ -40,6 +41,8 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   passwordWorkloads: lookUpPasswordWorkloads,
   // While logins are refused: whose?
   refusedLogins: lookUpRefusedLogins,
+  // After a late answer of the master: do its clients wait, and why?
+  latency: lookUpLatency,
   // While a server outside the group replicates from it: whose pod is that?
   foreignReplicas: lookUpForeignReplicas,
   // When a pod stands still or was killed: what does the kubelet say?

@@ -22,7 +22,7 @@ import { helloCheckOf } from "./hello-check.ts";
 import { RunTimePassword } from "./logins-run-time.ts";
 import { OutsiderLink } from "./outsider-link.ts";
 import { type Pulse, readPulse } from "./pulse.ts";
-import { downFact, type Member, mayAnswer, readRedis, readSentinel } from "./read-member.ts";
+import { downFact, type Member, mayAnswer, readRedis, readSentinel, wasLate } from "./read-member.ts";
 import { redisFact } from "./replies.ts";
 import { SettingsReader } from "./settings-reader.ts";
 import { buffersOf, READ_BUFFERS } from "./sync-load.ts";
@@ -244,6 +244,12 @@ export class GroupLinks {
 
   redisLink(uid: string): Link | undefined {
     return this.#members.get(uid)?.redis;
+  }
+
+  /** Whether this pod's Redis has answered late in the last seconds. */
+  wasLate(uid: string): boolean {
+    const member = this.#members.get(uid);
+    return member !== undefined && wasLate(member);
   }
 
   archiver(uid: string): ArchiverReader | undefined {

@@ -1,9 +1,10 @@
 /** Reads a server between two rounds, with one command. That keeps its offset fresh, and shows whether a round is needed. */
+import { steadyNow } from "../../../model/clock.ts";
 import type { RedisUp } from "../../../model/facts.ts";
 import { copyOf } from "../../../model/text/short.ts";
 import { parseAndChargeCpu } from "../../limits/cpu-budget.ts";
 import { withLastWrite, writeCountOf } from "./last-write.ts";
-import type { Member } from "./read-member.ts";
+import { type Member, noteIfLate, wasLate } from "./read-member.ts";
 
 export const PULSE_SECTIONS = ["replication", "persistence", "commandstats", "errorstats"];
 
@@ -32,13 +33,16 @@ export interface Pulse {
 export async function readPulse(member: Member): Promise<Pulse> {
   const { redis: link, lastRedis: last } = member;
   if (link?.state !== "up" || last === undefined) return { hasChanged: false };
+  const [askedAt, wasLateBefore] = [steadyNow(), wasLate(member)];
   // Redis 6.2 takes only one section.
   const [info] = await link.all([["INFO", ...(last.version.startsWith("redis 6.") ? ["all"] : PULSE_SECTIONS)]]);
+  // One late answer is not worth a round: a pause of this process makes the answers of many groups late at once.
+  const isLateAgain = noteIfLate(member, askedAt) && wasLateBefore;
   if (typeof info !== "string" || member.lastRedis !== last) return { hasChanged: false };
   return parseAndChargeCpu(link.options.cpu, () => {
     const steady = String(info.match(STEADY)).slice(0, MAX_STEADY_LENGTH);
-    const hasChanged = steady !== member.steady;
-    if (hasChanged) {
+    const hasChanged = steady !== member.steady || isLateAgain;
+    if (steady !== member.steady) {
       member.steady = copyOf(steady);
       member.settings.readAgain();
     }

@@ -8,6 +8,7 @@ import { BOOT_REPORT_PARAMETER, MASTER_USER, TLS_PORT, TLS_REPLICATION } from ".
 import { APPENDFSYNC, withFirstRewrite } from "../../../model/servers/data-state.ts";
 import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { type GroupSettings, limitsClients } from "../../../model/settings/settings.ts";
+import { LATENCY } from "../../../model/timing.ts";
 import { STOP_PARAMETER, withStopping } from "../../decide/rules/stopping.ts";
 import { parseAndChargeCpu } from "../../limits/cpu-budget.ts";
 import { LinkError } from "../../redis/calls.ts";
@@ -35,6 +36,8 @@ export interface Member {
   lastRedis: RedisUp | undefined;
   /** the steady fields of its last pulse (pulse.ts) */
   steady?: string;
+  /** when its Redis last answered a round or a pulse late */
+  lateAt?: number;
   /** the time at which the reads of each server began to fail; undefined if the last read succeeded */
   readonly missedAt: { redis?: number | undefined; sentinel?: number | undefined };
   orphanSince: number | undefined;
@@ -74,7 +77,9 @@ export async function readRedis(member: Member, withSettings: boolean, withUsers
     const names = [...CONFIG_NAMES, ...tlsParameters(member.pod.settings)];
     const isDue = withSettings && member.settings.isDue(member.lastRedis);
     const lists = isDue ? listsOf(member) : [];
+    const askedAt = steadyNow();
     const [info, config, all, users] = await withParameters(link, [["INFO"]], names, lists);
+    noteIfLate(member, askedAt);
     // INFO must succeed. CONFIG GET may return an error reply, but must not go unanswered (LinkError). It returns the
     // boot report, which identifies the server's process.
     const incomplete = info instanceof Error || config instanceof LinkError;
@@ -95,6 +100,15 @@ export async function readRedis(member: Member, withSettings: boolean, withUsers
   }
   return { ...noteMissed(member, "redis", link), last: member.lastRedis };
 }
+
+/** Call it when the member's Redis has answered, or has missed its time limit. Returns whether that was late. */
+export function noteIfLate(member: Member, askedAt: number): boolean {
+  const isLate = steadyNow() - askedAt >= LATENCY.lateMs;
+  if (isLate) member.lateAt = steadyNow();
+  return isLate;
+}
+
+export const wasLate = ({ lateAt }: Member): boolean => lateAt !== undefined && steadyNow() - lateAt < LATENCY.everyMs;
 
 /** The long replies, which are read less often than INFO. */
 function listsOf({ users, lastRedis }: Member): (readonly string[])[] {

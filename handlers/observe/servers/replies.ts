@@ -16,7 +16,8 @@ import { writeCountOf } from "./last-write.ts";
 import { copyLoadOf, OF_COPY_LOAD } from "./sync-load.ts";
 
 /** Matches the names of the statistics in INFO that `usageOf` reads. */
-const OF_USAGE = /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|evicted_scripts|client_\w+_buffer_limit/;
+const OF_USAGE =
+  /used_memory:|used_memory_rss:|mem_not_counted|current_save_keys_|evicted_(?:scripts|keys)|client_\w+_buffer_limit/;
 
 /** The error counter that `usageOf` reads. */
 const OOM_ERRORS = "errorstat_OOM";
@@ -371,6 +372,7 @@ export function usageOf(info: ReadonlyMap<string, string>, number: (text: string
     // A copy, because a substring keeps the whole reply in memory.
     policy: POLICY.test(policy) ? [...policy].join("") : "",
     expiringKeys: keysOf(info, /expires=(\d+)/),
+    ...(of("evicted_keys") > 0 && { evictedKeys: of("evicted_keys") }),
     clients: of("connected_clients") + of("connected_slaves"),
     blockedClients: of("blocked_clients"),
     maxclients: of("maxclients"),

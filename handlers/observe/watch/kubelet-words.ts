@@ -3,8 +3,10 @@ import type { ContainerStatus, Pod } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
 import { IN_SYNC_GATE, INJECTED } from "../../../model/names.ts";
 import type { ServerMemory } from "../../../model/servers/full-syncs.ts";
+import { amountOf } from "../../../model/servers/resources.ts";
 import type { Kill, Obstacle } from "../../../model/status/causes.ts";
 import { short } from "../../../model/text/short.ts";
+import { CAUSES } from "../../../model/timing.ts";
 import { RESTARTS_TO_LOAD } from "../../decide/rules/deferred-load.ts";
 import { lastError } from "./last-error.ts";
 import { serverMemory } from "./server-memory.ts";
@@ -29,10 +31,13 @@ const said = (reason: string | undefined, message: string | undefined, container
 export function kubeletWords(
   pod: Pod,
   server: string | undefined,
-): Pick<PodFact, "obstacle" | "kill"> & ServerMemory & Readiness {
+): Pick<PodFact, "obstacle" | "kill" | "cpuLimit"> & ServerMemory & Readiness {
   const obstacle = isStopping(pod) ? undefined : obstacleOf(pod);
   const kill = evictionOf(pod) ?? killOf(pod, server);
+  const container = pod.spec?.containers.find(({ name }) => name === server);
+  const cpuLimit = amountOf(container, pod.spec, "limits", "cpu") / 1000;
   return {
+    ...(cpuLimit > 0 && { cpuLimit }),
     ...(obstacle === undefined ? {} : { obstacle }),
     ...(kill === undefined ? {} : { kill }),
     ...serverMemory(pod, server),
@@ -40,18 +45,21 @@ export function kubeletWords(
   };
 }
 
-type Readiness = Pick<PodFact, "unready" | "verdictMs">;
+type Readiness = Pick<PodFact, "unready" | "verdictMs" | "firstProbeMs">;
 
 /** The kubelet needs a moment to publish a result. */
 const STATUS_DELAY_S = 2;
 
 function readinessOf({ spec, status }: Pod, server: string | undefined): Readiness {
-  const probe = spec?.containers.find(({ name }) => name === server)?.readinessProbe;
+  const { readinessProbe: probe, startupProbe } = spec?.containers.find(({ name }) => name === server) ?? {};
+  const delaysS = [startupProbe, probe].map((one) => (one?.initialDelaySeconds ?? 0) + (one?.periodSeconds ?? 0));
+  const firstProbeMs = delaysS.reduce((sum, seconds) => sum + seconds, STATUS_DELAY_S) * 1000;
   const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = probe ?? {};
   const verdictMs = (periodSeconds * failureThreshold + timeoutSeconds + STATUS_DELAY_S) * 1000;
   return {
     ...(status?.containerStatuses?.find(({ name }) => name === server)?.ready === false && { unready: true }),
     ...(probe?.exec?.command?.[0] === INJECTED.readyCommand && { verdictMs }),
+    ...(firstProbeMs > CAUSES.stallMs && { firstProbeMs }),
   };
 }
 

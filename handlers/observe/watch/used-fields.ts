@@ -9,7 +9,7 @@ import { ENV, INJECTED, LABEL, MANAGED_BY } from "../../../model/names.ts";
 import { ALSO_IN_ENV } from "../../../model/settings/annotation-table.ts";
 import { ARCHIVER_ENV } from "../../../model/settings/archive-settings.ts";
 
-const RESOURCES = { limits: { memory: true } } as const;
+const RESOURCES = { limits: { memory: true, cpu: true } } as const;
 const CONTAINER = {
   name: true,
   command: true,
@@ -25,7 +25,8 @@ const STATE = {
   terminated: { exitCode: true, reason: true, message: true, finishedAt: true },
 } as const;
 const STATUS = { name: true, ready: true, restartCount: true, state: STATE, lastState: STATE } as const;
-const PROBE = { exec: { command: true }, periodSeconds: true, timeoutSeconds: true, failureThreshold: true } as const;
+const PROBE_TIMES = { initialDelaySeconds: true, periodSeconds: true } as const;
+const PROBE = { ...PROBE_TIMES, exec: { command: true }, timeoutSeconds: true, failureThreshold: true } as const;
 const POD: Fields<Pod> = {
   metadata: {
     ...METADATA,
@@ -43,7 +44,7 @@ const POD: Fields<Pod> = {
     resources: RESOURCES,
     terminationGracePeriodSeconds: true,
     readinessGates: true,
-    containers: { ...CONTAINER, image: true, readinessProbe: PROBE },
+    containers: { ...CONTAINER, image: true, readinessProbe: PROBE, startupProbe: PROBE_TIMES },
     initContainers: CONTAINER,
     volumes: {
       name: true,

@@ -124,12 +124,21 @@ spec:
             summary: "{{ $labels.namespace }}/{{ $labels.group }} is near a limit of memory or connections ({{ $labels.reason }})"
             description: "At the limit, writes fail or a server is killed. redis-ha status {{ $labels.namespace }}/{{ $labels.group }} shows the numbers."
             runbook_url: docs/runbooks.md#redishanearlimit
+        - alert: RedisHaSlow
+          # A batch job of a few minutes raises only the Warning MasterSlow.
+          expr: max by (namespace, group) (redis_ha_group_slow_ratio) > 0
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.group }}: clients have waited for the master for five minutes"
+            description: "redis-ha status {{ $labels.namespace }}/{{ $labels.group }} names the cause."
+            runbook_url: docs/runbooks.md#redishaslow
         - alert: RedisHaWarningStands
           # Leaves out the warnings that have an alert of their own, and those that tell of a single past occurrence.
           expr: >-
             max by (namespace, group, reason) (redis_ha_group_warning{
             reason!~"Halted.*|QuorumLost|AtRisk|ArchiveFailing|ArchiveNoReplica|MemoryLow|MaxmemoryReached|MaxclientsReached",
-            reason!~"WritesAtReplica|ServerKilled|BufferLimitReached"})
+            reason!~"WritesAtReplica|ServerKilled|BufferLimitReached|MasterSlow"})
             unless on (namespace, group, reason) (redis_ha_group_warning{reason="WritesWithoutCopy"}
             and on (namespace, group) redis_ha_group_work_progressing{phase=~"copy|load"} == 1)
           for: 10m

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { requiredItems, unmetItems, withChecklist } from "../../../cli/doctor/checklist.ts";
 import { diagnose, exitCode, findingLines, renderDiagnosis } from "../../../cli/doctor/examine.ts";
 import type { Facts } from "../../../cli/doctor/findings.ts";
 import { ITEMS } from "../../../cli/doctor/items.ts";
@@ -72,6 +73,21 @@ test("doctor finds nothing in the production example, and says that each item of
 test("each row of the checklist is an item of doctor, and each item for production has a row", () => {
   expect(ITEMS.map(({ name }) => name)).toEqual(expect.arrayContaining(CHECKLIST));
   expect(CHECKLIST).toEqual(expect.arrayContaining(ITEMS.filter((item) => item.isForProduction).map(({ name }) => name)));
+});
+
+test("--checklist demands the group's checklist, and fails for a hint or an unchecked item unless that is skipped", () => {
+  const ofGroups = CHECKLIST.filter((name) => ITEMS.find((item) => item.name === name)?.about === "groups");
+  expect(requiredItems([])).toEqual(ofGroups);
+  const gate = (facts: Facts, ...skipped: string[]): unknown[] => {
+    const diagnosis = diagnose(facts, true);
+    const unmet = unmetItems(diagnosis, requiredItems(skipped));
+    return [withChecklist(exitCode(diagnosis.findings, true), diagnosis, unmet), ...unmet];
+  };
+  const withoutTls = factsOf(EXAMPLE.replace(/redis-ha.io\/tls.*/, ""));
+  expect([gate(factsOf(EXAMPLE)), gate(withoutTls), gate(withoutTls, "tls")]).toEqual([[0], [1, "tls"], [0]]);
+  expect(gate(factsOf(EXAMPLE.replace(/ {2}volumeClaimTemplates.*/s, "")))).toEqual([1, "persistence"]);
+  expect(gate({ ...factsOf(EXAMPLE), policies: undefined })).toEqual([3, "network"]);
+  expect(() => requiredItems(["tsl"])).toThrow(/no item "tsl"/);
 });
 
 const LIMIT = /limits:\n( +)memory: 1Gi/;

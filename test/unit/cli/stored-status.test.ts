@@ -66,12 +66,47 @@ test("the conditions are written after a change, and not in the first 2 s withou
   expect(written.at(-1), "a Service that has left the group").toBe("delete");
 });
 
+test("a Service that follows the master has the condition Ready, for as long as it follows", async () => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  const serviceOf = (name, instance) => ({ metadata: { name }, spec: { selector: { [LABEL.instance]: instance } } });
+  const services = new Map(["cache-master", "cache"].map((name) => [name, serviceOf(name, "of-a")]));
+  const stored = new Map();
+  const request = async ({ path, body }) => {
+    const name = path.split("/").at(-2);
+    stored.set(name, body.status.conditions.map(({ status, $patch }) => status ?? $patch).join());
+    return { ...services.get(name), ...body };
+  };
+  const source = {
+    leading: () => true,
+    masterServiceName: () => "cache-master",
+    service: (name) => services.get(name),
+    followers: () => [{ name: "cache" }],
+    learnService: (answer) => services.set(answer.metadata.name, answer),
+  };
+  const conditions = new Conditions({ kube: { request }, group, source });
+  const round = async () => {
+    conditions.keep(viewOf);
+    await new Promise(setImmediate);
+    vi.advanceTimersByTime(2000);
+    return stored.get("cache");
+  };
+  expect([await round(), stored.get("cache-master")]).toEqual(["True", "True,True"]);
+  services.set("cache", { ...services.get("cache"), ...serviceOf("cache", "of-b") });
+  expect([await round(), await round()]).toEqual(["True", "False"]);
+  services.delete("cache");
+  expect(await round()).toBe("delete,delete");
+});
+
 async function asTeam(view, renewal) {
   const labels = { [LABEL.cluster]: "cache", [LABEL.instance]: "of-a", [LABEL.redis]: "true" };
   const spec = { containers: [{ name: "redis", env: [{ name: ENV.cluster, value: "cache" }] }] };
   api.put(PATH.pods("shop", "a"), { metadata: { namespace: "shop", name: "a", uid: "a", labels }, spec });
   const status = { conditions: conditionsOf(groupStatus(view)) };
   api.put(SERVICE, { metadata: { namespace: "shop", name: "cache-master", labels }, spec: { selector: labels }, status });
+  return firstLine(await readAsTeam(renewal));
+}
+
+async function readAsTeam(renewal) {
   api.fault = ({ url }, response) => {
     const isLease = renewal !== undefined && url === PATH.leases("sys", "redis-ha-handlers");
     if (!url.includes("/namespaces/sys/")) return false;
@@ -79,7 +114,7 @@ async function asTeam(view, renewal) {
     return true;
   };
   const [printed] = await readStatus({ kube: api.kube, system: "sys", namespace: "shop" });
-  return firstLine(printed);
+  return printed;
 }
 
 const renewed = (offsetMs) => () => ({ holderIdentity: "one", renewTime: new Date(Date.now() + offsetMs).toISOString() });
@@ -104,4 +139,15 @@ test("without the right to read the Lease, ok is unconfirmed, and a fault is sti
   expect(line).toMatch(/^shop\/cache {2}unconfirmed {2}last report: /);
   expect(line).not.toMatch(/\bok\b/);
   expect(await asTeam(viewOf({ c: "refused" }), undefined)).toBe(firstLine(groupStatus(viewOf({ c: "refused" }))));
+});
+
+test.for([
+  [{ app: "cache" }, "left"],
+  [{ [LABEL.instance]: "of-a" }, "stopped"],
+])("without pods, a team tells from the selector %j that the group has %s", async ([selector, word]) => {
+  api.put(SERVICE, {
+    metadata: { namespace: "shop", name: "cache-master", labels: { [LABEL.cluster]: "cache" } },
+    spec: { selector },
+  });
+  expect(firstLine(await readAsTeam(renewed(0)))).toBe(`shop/cache  ${word}`);
 });

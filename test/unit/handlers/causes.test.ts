@@ -33,6 +33,8 @@ const COPYING: Situation = { redis: { c: "replica a 0 down=always syncing linked
 interface Round extends Situation {
   /** the status of pod c */
   readonly status?: Pod["status"];
+  /** the readiness probe of each pod */
+  readonly probe?: object;
   /** fields of INFO, by pod */
   readonly info?: Readonly<Record<string, Readonly<Record<string, string | number>>>>;
   readonly more?: Partial<GroupFacts>;
@@ -44,7 +46,7 @@ function play(...rounds: readonly Round[]): { plan: Plan; facts: GroupFacts; war
   return rounds.map((round) => {
     const plain = expand(change(HEALTHY, round));
     const members = plain.members.map(({ pod, redis, sentinel }) => {
-      const containers = [{ name: "redis", resources: { limits: { memory: "64Mi" } } }];
+      const containers = [{ name: "redis", resources: { limits: { memory: "64Mi" } }, readinessProbe: round.probe }];
       const whole = { spec: { containers }, status: pod.name === "c" ? (round.status ?? {}) : {} };
       const lines = Object.entries({ role: "master", used_memory: MIB, ...round.info?.[pod.name] }).map((pair) => pair.join(":"));
       const usage = redisFact(lines.join("\r\n"), [])?.usage;
@@ -139,6 +141,55 @@ describe("a stall", () => {
   test("a probe that fails only because the replica has no data is not blamed", () => {
     const round = { ...COPYING, status: container({ state: { running: {} } }) };
     expect(warningsOf(round, { ...round, at: "60s" })).toEqual([[], one(/full sync from a has stopped/)]);
+  });
+
+  const ALONE = { redis: { a: null, b: null, c: "replica none 0" }, sentinels: { a: null, b: null, c: "idle" } };
+  const NO_RECORD = { masterService: expand({ service: {} }).masterService };
+  const UNREADY = container({ state: { running: {} } });
+  const stallIn = (round: Round, at = "60s"): string | undefined =>
+    warningsOf(round, { ...round, at })[1]?.find((text) => text.startsWith("Stalled"));
+
+  test.each([
+    {
+      failedCreate: { workload: "Deployment cache", message: "exceeded quota: small", since: START + 5000, last: START + 50_000 },
+    },
+    { failedWrites: [{ purpose: "service", name: "cache-sentinel", answer: "exceeded quota: small", since: START }] },
+  ])("a quota is blamed for a pod that waits for its group, and the probe for a pod that has the data: %#", (more) => {
+    const waits = { ...ALONE, redis: { ...ALONE.redis, c: "refused" }, status: UNREADY, more: { ...NO_RECORD, ...more } };
+    expect(stallIn(waits)).toMatch(/it waits for .*exceeded quota.*raise the ResourceQuota/);
+    expect(stallIn({ status: UNREADY, more })).toMatch(/runs, but is not ready.*probe/);
+  });
+
+  test("a refused login is blamed on the certificate, if that is known to be unusable", () => {
+    const standing = [{ reason: "GroupCertificateUnusable", message: "Secret cache-tls has expired" }];
+    expect(stallIn({ redis: { c: "denied" }, more: { standing } })).toMatch(/Secret cache-tls has expired.*correct that Secret/);
+    expect(stallIn({ redis: { c: "denied" } })).toMatch(/refuses the password or the certificate/);
+  });
+
+  test("a probe that the kubelet has not run yet is not blamed", () => {
+    const round = { status: UNREADY, probe: { initialDelaySeconds: 120, periodSeconds: 10 } };
+    expect([stallIn(round, "131s"), stallIn(round, "132s")]).toEqual([undefined, expect.stringContaining("probe")]);
+  });
+
+  test("an adoption's wait for a rare probe is no stall", () => {
+    const round = {
+      ...ALONE,
+      redis: { ...ALONE.redis, c: "replica x 1000" },
+      outside: { x: "master 1000 min=0" },
+      more: NO_RECORD,
+    };
+    const [, { plan, warnings } = {}] = play(...["0s", "62s"].map((at) => ({ ...round, at, pods: { c: "verdict=63s" } })));
+    expect([plan?.notices[0]?.message, warnings]).toEqual([expect.stringContaining("must pass its probes"), []]);
+  });
+
+  test("a short wait after a long full sync is no stall", () => {
+    const at = (time: string, c: string, bytes: number, x = "master 1000 min=0"): Round => ({
+      ...{ ...ALONE, at: time, redis: { ...ALONE.redis, c }, outside: { x }, more: NO_RECORD },
+      info: { c: { master_sync_read_bytes: bytes } },
+    });
+    const copying = [0, 50, 100].map((s) => at(`${s}s`, "replica x 0 down=always syncing", s));
+    const waits = ["101s", "160s"].map((time) => at(time, "replica x 1000", 0, "timeout"));
+    expect(warningsOf(...copying, ...waits)).toEqual([[], [], [], [], one(/Stalled: the adoption/)]);
   });
 
   test("a refused pod is reported until the controller stops trying", () => {

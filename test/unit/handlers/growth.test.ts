@@ -64,7 +64,11 @@ class Rounds {
       },
     };
     const common = { kube, group: { namespace: "shop", cluster: "cache" }, log: silentLog() };
-    this.#withLookups = groupLookups({ ...common, source: { involved: () => [] } } as unknown as LookupOptions);
+    this.#withLookups = groupLookups({
+      ...common,
+      links: { wasLate: () => false },
+      source: { involved: () => [] },
+    } as unknown as LookupOptions);
     const say = (reason: string, message: string): void => void this.said.push(`${reason} ${message}`);
     this.#context = { ...common, say } as unknown as ActContext;
   }
