@@ -11,8 +11,6 @@ import type { Policy } from "../policy.ts";
 
 /** A server that uses this share of its CPU limit, or of one core, has no more to give. */
 const EXHAUSTED = 0.8;
-/** SLOWLOG has the elapsed time. So under a CPU limit any command can seem to take a period of 100 ms, or two. */
-const THROTTLED_MS = 200;
 /** The share of the clients' wait from which commands or a fork count as its cause. SLOWLOG is read only in part. */
 const EXPLAINS = 0.2;
 
@@ -26,7 +24,7 @@ const sumOf = (commands: readonly SlowCommand[]): number => commands.reduce((sum
 
 /** The longest run of the command that has taken the most time, if slow commands explain the wait. */
 function worstCommand({ commands, waitedMs }: Latency, isThrottled: boolean): SlowCommand | undefined {
-  const slow = commands.filter(({ ms }) => !isThrottled || ms > THROTTLED_MS);
+  const slow = commands.filter(({ ms }) => !isThrottled || ms > LATENCY.throttledMs);
   if (sumOf(slow) < waitedMs * EXPLAINS) return undefined;
   const [worst = []] = [...Map.groupBy(slow, ({ name }) => name).values()].sort((a, b) => sumOf(b) - sumOf(a));
   return worst.sort((a, b) => b.ms - a.ms)[0];

@@ -19,12 +19,13 @@ export function lookUpLatency({ log, links, wake }: LatencyOptions): (facts: Gro
   const lookup = new Lookup<Latency | undefined>("the master's latency", log);
   return (facts, memory) => {
     const uid = memory.master?.uid ?? "";
-    const link = facts.leading && (memory.slow?.uid === uid || links.wasLate(uid)) ? links.redisLink(uid) : undefined;
+    const wasSlow = memory.slow?.uid === uid;
+    const link = facts.leading && (wasSlow || links.wasLate(uid)) ? links.redisLink(uid) : undefined;
     if (link === undefined) return ifRead(lookup.of(undefined));
     const read = async (): Promise<Latency | undefined> => {
       // The sentinel of the same pod is behind the same network path.
       const sentinel = links.sentinelLink(uid) ?? links.sentinelLink(sentinelsUp(facts)[0]?.member.pod.uid ?? "");
-      const latency = await measureLatency(link, sentinel);
+      const latency = await measureLatency(link, sentinel, wasSlow);
       // Among many groups, the next round of a calm one is up to a minute away.
       if (latency !== undefined) wake();
       return latency;

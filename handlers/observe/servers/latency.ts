@@ -22,11 +22,11 @@ async function timeOfPing(link: Link | undefined): Promise<number> {
  * Returns undefined if the server is not slow. Never rejects.
  * @param sentinel is asked at the same moments. What delays both answers is the network's or this process's fault
  */
-export async function measureLatency(link: Link, sentinel: Link | undefined): Promise<Latency | undefined> {
+export async function measureLatency(link: Link, sentinel: Link | undefined, wasSlow: boolean): Promise<Latency | undefined> {
   const [before] = await link.all([["INFO"]], ANSWER_MS);
   const start = steadyNow();
   const delays: number[] = [];
-  while (steadyNow() - start < LATENCY.probeMs && !link.isClosed) {
+  while (steadyNow() - start < (wasSlow || delays.length > 0 ? LATENCY.probeMs : LATENCY.glanceMs) && !link.isClosed) {
     await sleep(LATENCY.pauseMs);
     const [own, usual] = await Promise.all([timeOfPing(link), timeOfPing(sentinel)]);
     if (own - usual >= LATENCY.lateMs) delays.push(own - usual);

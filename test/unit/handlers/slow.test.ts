@@ -73,9 +73,9 @@ async function inFakeTime(work) {
 
 test("a master is slow if it answers later than its sentinel, and only then is SLOWLOG read", async () => {
   const [slow, distant] = [linkOf(500), linkOf(500)];
-  expect(await inFakeTime(() => measureLatency(slow, linkOf(100)))).toMatchObject({ share: 0.8, longestMs: 400 });
-  expect(await inFakeTime(() => measureLatency(distant, linkOf(490)))).toBeUndefined();
-  expect([slow, distant].map(({ sent }) => sent.includes("SLOWLOG"))).toEqual([true, false]);
+  expect(await inFakeTime(() => measureLatency(slow, linkOf(100), false))).toMatchObject({ share: 0.8, longestMs: 400 });
+  expect(await inFakeTime(() => measureLatency(distant, linkOf(490), false))).toBeUndefined();
+  expect([slow.sent.at(-1), distant.sent]).toEqual(["SLOWLOG", ["INFO", "PING"]]);
 });
 
 test.each([
