@@ -168,6 +168,7 @@ export const REASON = {
   BufferLimitReached: "BufferLimitReached",
   MasterUnreachable: "MasterUnreachable",
   MasterStalling: "MasterStalling",
+  MasterSlow: "MasterSlow",
   // the loop of a group, and the Lease
   ActFailed: "ActFailed",
   LeaseTaken: "LeaseTaken",
@@ -230,6 +231,7 @@ const CAUSES: readonly Reason[] = [
   REASON.BufferLimitReached,
   REASON.MasterUnreachable,
   REASON.MasterStalling,
+  REASON.MasterSlow,
   REASON.StartRefused,
   REASON.CannotSave,
   REASON.WritesAtReplica,
