@@ -48,7 +48,7 @@ export async function startBed(cluster: string, names: readonly string[], store:
 
 /** Waits until the control plane is idle. The EndpointSlice controller needs a while for thousands of Services. */
 async function untilIdle({ controlPlane }: Layout): Promise<void> {
-  await waitFor({ what: "an idle control plane", timeoutMs: 120_000 }, async () => {
+  await waitFor({ what: "an idle control plane", timeoutMs: 900_000 }, async () => {
     const used = measureProgramCpu(controlPlane);
     await sleep(1000);
     return Object.values(used()).every((ms) => ms < 100) || undefined;
@@ -72,5 +72,5 @@ async function settledGroups(layout: Layout, api: Api, names: readonly string[],
   });
   await handlers.stop();
   await servers.stop();
-  return [plan, ...(await copyGroup(api, plan, names))];
+  return [plan, ...(await copyGroup(layout, api, plan, names))];
 }

@@ -107,11 +107,14 @@ export class HandlersProcess {
   /** Waits until this handlers process sees `count` groups in the state `ok`. */
   async untilOk(count: number): Promise<void> {
     const keepWaiting = (): boolean => this.#child.exitCode === null && this.#child.signalCode === null;
-    await waitFor({ what: "all groups to be ok", timeoutMs: 120_000, everyMs: Math.max(100, count), keepWaiting }, async () => {
-      const ok = (await this.overview()).groups.filter(({ state }) => state === "ok").length;
-      if (ok < count) throw new Error(`${ok} groups are ok`);
-      return true;
-    });
+    await waitFor(
+      { what: "all groups to be ok", timeoutMs: Math.max(120_000, 60 * count), everyMs: Math.max(100, count), keepWaiting },
+      async () => {
+        const ok = (await this.overview()).groups.filter(({ state }) => state === "ok").length;
+        if (ok < count) throw new Error(`${ok} groups are ok`);
+        return true;
+      },
+    );
   }
 
   /** How many rounds the loops of all groups have run so far. */

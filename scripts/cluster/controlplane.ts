@@ -7,7 +7,7 @@ import { innerServer, writeKubeconfig } from "./kubeconfig.ts";
 import { API_PORT, type Layout } from "./layout.ts";
 import { SOURCES } from "./paths.ts";
 
-const ETCD = "http://127.0.0.1:2379";
+export const ETCD = "http://127.0.0.1:2379";
 const ETCD_PEER = "http://127.0.0.1:2380";
 const AUDIT_LOG = "audit.log";
 
