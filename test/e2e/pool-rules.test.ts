@@ -64,7 +64,6 @@ test(
       await follow(ADVICE.returnToNewerData(workloadIn(space.namespace), "cache"), message);
       await plain.untilGroup();
     });
-    await plain.untilOnOriginal();
 
     // After the way back, the sibling is the older claim.
     expect(await plain.change("annotate", `${ANNOTATION.cluster}-`)).toBe("");

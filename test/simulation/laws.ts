@@ -29,6 +29,8 @@ export interface Breach {
  * and must not promote.
  */
 const VOTED_LATELY_MS = 8000;
+/** The handlers cannot know of a sentinel that has run for less than this. */
+const UNSEEN_MS = 100;
 /**
  * The longest time in ms for which a server may stay paused. The limit covers the worst case: the preStop hook holds
  * the writes for 25 s. A hold (handlers/decide/rules/hold.ts) has no limit during faults; INV3 checks that it ends after them.
@@ -197,7 +199,10 @@ export class Laws {
       if (rival !== undefined) this.#broken("VOTES", `the printed command promoted ${server.name} beside ${rival.name}`);
       return;
     }
-    const watching = sentinelPods.filter(({ sentinel }) => sentinel?.proc.alive === true && sentinel.master !== undefined);
+    const watching = sentinelPods.filter(
+      ({ sentinel }) =>
+        sentinel?.proc.alive === true && sentinel.master !== undefined && world.now - sentinel.proc.startedAt > UNSEEN_MS,
+    );
     const ableToRun = sentinelPods.filter(({ obstacle, sentinel }) => obstacle === undefined || sentinel !== undefined).length;
     const withVote = ableToRun < sentinelPods.length ? ableToRun : sentinels;
     const needed = Math.floor(withVote / 2) + 1;

@@ -44,6 +44,7 @@ export class Proc {
   readonly world: World;
   /** true: the process uses promises, so the microtask queue is drained after each of its events */
   readonly promises: boolean;
+  readonly startedAt: number;
   alive = true;
   lostPower = false;
   #state: "stopped" | "working" | undefined;
@@ -55,6 +56,7 @@ export class Proc {
     this.name = name;
     this.host = host;
     this.promises = promises;
+    this.startedAt = world.now;
   }
 
   get frozen(): boolean {
