@@ -32,6 +32,16 @@ export async function findCluster(
   }
 }
 
+/** The default namespace of a command that needs no cluster. It contacts none, and also works without a usable kubeconfig. */
+export async function contextNamespace(choice: ClusterChoice): Promise<string> {
+  try {
+    return (await findCluster(choice)).namespace;
+  } catch (error) {
+    if (choice.context || choice.kubeconfig) throw error;
+    return "default";
+  }
+}
+
 function namespaceIn(account: string): string {
   return existsSync(`${account}/namespace`) ? readFileSync(`${account}/namespace`, "utf8").trim() : "";
 }

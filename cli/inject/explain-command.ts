@@ -93,8 +93,8 @@ async function* explanationsOf(
   files: readonly Source[],
   flags: Flags,
 ): AsyncGenerator<Explanation> {
-  const context = offlineContext(flags.namespace ?? "default", flags);
-  const inFiles = indexObjects(files.flatMap(({ items }) => items.map(({ object }) => object)));
+  const context = await offlineContext(flags);
+  const inFiles = indexObjects(files);
   for (const source of sources) {
     if (typeof source === "string")
       yield await onCluster(flags, async (target) => explainPod(await progress(`reading ${source}`, findPod(target, source))));

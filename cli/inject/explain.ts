@@ -14,7 +14,7 @@ import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
 import type { Colors } from "../terminal.ts";
 import { assumeAdoption } from "./as-adopted.ts";
 import type { Item } from "./documents.ts";
-import { judge, patched } from "./judge.ts";
+import { contextOf, judge, patched } from "./judge.ts";
 import { byPart, described, WHY } from "./patch-parts.ts";
 import type { Prediction } from "./prediction.ts";
 import { uninject } from "./uninject.ts";
@@ -42,7 +42,7 @@ export interface Explanation {
 
 /** Explains what the webhook will change in the pods of an object from a file. */
 export function explainObject({ object: given, what, shape, mistakes }: Item, defaults: InjectContext): Explanation {
-  const context = { ...defaults, namespace: asString(at(given, "metadata", "namespace")) ?? defaults.namespace };
+  const context = contextOf(given, defaults);
   const name = asString(at(given, "metadata", "name") ?? at(given, "metadata", "generateName"));
   const errors = mistakes.length > 0 ? mistakes : nameMistakes(name, given);
   const refused = { heading: `${what}: it would be refused`, settings: undefined, operations: [], errors, before: {}, after: {} };

@@ -2,6 +2,7 @@
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import type { KeyReference } from "../../webhook/pod/password-source.ts";
+import type { Source } from "./documents.ts";
 
 /** Returns the objects of one namespace that are filed under a term: `KIND/NAME`, `pod KEY=VALUE` or `selects KEY=VALUE`. */
 export type InFiles = (term: string) => readonly JsonObject[];
@@ -15,7 +16,8 @@ export const termsOf = (labels: unknown): string[] =>
 export const podIn = (object: JsonObject): unknown => (object.kind === "Pod" ? object : at(object, "spec", "template"));
 
 /** A Service is filed under the label of its selector that the fewest pods have. An object without a namespace is in each. */
-export function indexObjects(objects: readonly JsonObject[]): (namespace: string) => InFiles {
+export function indexObjects(files: readonly Source[]): (namespace: string) => InFiles {
+  const objects = files.flatMap(({ items }) => items.map(({ object }) => object));
   const labelsOf = (object: JsonObject): string[] => termsOf(at(podIn(object), "metadata", "labels"));
   const uses = Map.groupBy(objects.flatMap(labelsOf), String);
   const entries = objects.flatMap((object) => {

@@ -3,22 +3,25 @@ import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/pod/pod.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { type ClusterChoice, contextNamespace } from "../find-cluster.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { lacksPods, readSource, type Source } from "./documents.ts";
+import { indexObjects } from "./in-files.ts";
 import { annotationsOf, injectText, isMeant, NO_SERVER, type Rewritten, uninjectText } from "./rewrite.ts";
 
 interface Flags extends InjectFlags {
   cluster?: string;
   set: string[];
   full?: boolean;
-  namespace: string;
+  namespace?: string;
 }
 
 const collect = (value: string, before: string[]): string[] => [...before, value];
 
 /** The context of an injection without a cluster: the flags replace the configuration of an installed webhook. */
-export function offlineContext(namespace: string, flags: InjectFlags): InjectContext {
+export async function offlineContext(flags: InjectFlags & ClusterChoice & { namespace?: string }): Promise<InjectContext> {
+  const namespace = flags.namespace || (await contextNamespace(flags));
   return { namespace, config: injectConfig(VERSION, flags), random: Math.random, now: Date.now };
 }
 
@@ -28,14 +31,14 @@ export function injectCommand(): Command {
     .option("--cluster <name>", "the group's name: written into the pod template")
     .option("--set <key=value>", "another setting, as down-after=5s; may be repeated", collect, [])
     .option("--full", "also add what the webhook adds to each pod (for reviews and policy checks)")
-    .option("-n, --namespace <name>", "namespace of the pods", "default");
+    .option("-n, --namespace <name>", "namespace of objects that name none (default: that of the context)");
   for (const option of injectOptions()) command.addOption(option);
   return command.action((files: string[], flags: Flags) =>
     runCommand(async () => {
       const annotations = annotationsOf(flags.cluster, flags.set);
-      const context = offlineContext(flags.namespace, flags);
+      const context = await offlineContext(flags);
       const sources = await Promise.all(files.map(readSource));
-      const options = { annotations, full: flags.full === true };
+      const options = { annotations, full: flags.full === true, inFiles: indexObjects(sources) };
       const whyNot = (source: Source): string => lacksPods(source) ?? NO_SERVER;
       if (Object.keys(annotations).length > 0 && !sources.some(({ items }) => items.some((item) => isMeant(item, options))))
         throw new Problem(`there is nothing to annotate: ${[...new Set(sources.map(whyNot))].join("; ")}`);

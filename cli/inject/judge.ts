@@ -1,7 +1,7 @@
 /** Gives an object of a file to the webhook's own checks, for `explain` and `inject`. */
 import fastJsonPatch from "fast-json-patch";
 import { scan } from "../../model/limits/long-values.ts";
-import { at, type JsonObject, stringMap } from "../../webhook/json.ts";
+import { asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import { optsIn } from "../../webhook/pod/opt-in.ts";
 import type { Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, type InjectResult, injectPod, skip } from "../../webhook/pod/pod.ts";
@@ -9,6 +9,12 @@ import { withAssumedPool } from "../../webhook/pod/pool.ts";
 import { MAX_VALUES, OVERSIZED, sizeProblem } from "../../webhook/size-limits.ts";
 import { injectWorkload } from "../../webhook/workload/workload.ts";
 import type { Shape } from "./documents.ts";
+
+/** As in kubectl, an object's own namespace wins over that of the context. */
+export const contextOf = (object: JsonObject, defaults: InjectContext): InjectContext => ({
+  ...defaults,
+  namespace: asString(at(object, "metadata", "namespace")) ?? defaults.namespace,
+});
 
 /** The operations are those for a workload itself, and none for a pod. */
 export function judge(

@@ -7,7 +7,7 @@ import type { KeyReference, ServerInPod } from "../../webhook/pod/password-sourc
 import { type InFiles, keyOf, objectOf } from "./in-files.ts";
 import type { Prediction } from "./prediction.ts";
 
-const NONE: Prediction = {
+export const NO_PASSWORD: Prediction = {
   kind: "warns",
   text: `the group has no password. It can gain one later without a stop, through ${ANNOTATION.authOptional} (docs/password.md)`,
 };
@@ -22,10 +22,10 @@ export async function predictPassword(
   { auth, authOptional, cluster }: GroupSettings,
   objects: InFiles,
 ): Promise<Prediction[]> {
-  if (auth.kind === "none") return [NONE];
+  if (auth.kind === "none") return [NO_PASSWORD];
   if (authOptional) return [{ kind: "warns", text: "the password is optional, so the group is open to everybody" }];
   if (auth.kind === "generated") return [passwordIn(`the new Secret ${secretName(cluster)}`)];
-  if (auth.kind === "container") return [await ofContainer(server, objects)];
+  if (auth.kind === "container") return await ofContainer(server, objects);
   return [ofSecret({ kind: "Secret", name: auth.name, key: auth.key, optional: false }, objects)];
 }
 
@@ -36,7 +36,7 @@ function ofSecret(reference: KeyReference, objects: InFiles): Prediction {
   return { kind: "waits", text: `${where} has no password, so no pod starts. Put one there, or set ${ANNOTATION.auth}=none` };
 }
 
-async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Prediction> {
+async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Prediction[]> {
   const missing: KeyReference[] = [];
   const read: ReadKey = (reference) => {
     if (objectOf(reference, objects) === undefined) missing.push(reference);
@@ -46,7 +46,8 @@ async function ofContainer(server: ServerInPod, objects: InFiles): Promise<Predi
     if (error instanceof UnknownPassword) return error;
     throw error;
   });
-  if (missing[0] !== undefined) return notInFiles(missing[0]);
-  if (found instanceof UnknownPassword) return { kind: "unchecked", text: `the password, because ${found.message}` };
-  return found.password === "" ? NONE : passwordIn(found.where);
+  if (missing[0] !== undefined) return [notInFiles(missing[0])];
+  if (!(found instanceof UnknownPassword)) return [found.password === "" ? NO_PASSWORD : passwordIn(found.where)];
+  // A setting with its own help is reported with the rest of the configuration.
+  return found.help === undefined ? [{ kind: "unchecked", text: `the password, because ${found.message}` }] : [];
 }

@@ -11,8 +11,8 @@ import { asObject, asString, at, named } from "../../webhook/json.ts";
 import { SERVER_CHECKS, type Server } from "../../webhook/pod/server-checks.ts";
 import type { Explanation } from "./explain.ts";
 import type { InFiles } from "./in-files.ts";
-import { predictConfiguration } from "./predict-configuration.ts";
-import { predictPassword } from "./predict-password.ts";
+import { configurationIn, predictConfiguration } from "./predict-configuration.ts";
+import { NO_PASSWORD, predictPassword } from "./predict-password.ts";
 import { predictServices } from "./predict-services.ts";
 import type { Prediction } from "./prediction.ts";
 
@@ -34,9 +34,15 @@ export async function predict(
   const unchecked = assumesAdoption
     ? "the running server's login, settings and memory. redis-ha checks them before a pod takes over"
     : "whether a plain Redis of this name runs. To see its adoption, explain the file without annotations";
+  const configuration = configurationIn(server, objects);
+  // A file that was not read may set a password.
+  const mayHidePassword = pod.settings.auth.kind === "container" && configuration.unread.length > 0;
+  const password = (await predictPassword(server, pod.settings, objects)).filter(
+    (one) => one !== NO_PASSWORD || !mayHidePassword,
+  );
   return [
-    ...(await predictPassword(server, pod.settings, objects)),
-    ...predictConfiguration(server, pod, objects),
+    ...password,
+    ...predictConfiguration(server, pod.settings, configuration, password.includes(NO_PASSWORD)),
     ...predictServer({
       ...server,
       settings: pod.settings,

@@ -10,10 +10,12 @@ import { NO_MEMBER, runsToItsEnd } from "../../webhook/pod/job-pod.ts";
 import { jsonPointer, type Operation } from "../../webhook/pod/patch.ts";
 import { type InjectContext, injectPod } from "../../webhook/pod/pod.ts";
 import { hasServer } from "../../webhook/pod/server-container.ts";
-import { readTemplate } from "../../webhook/pod/template-reader.ts";
+import { readTemplate, serverIn } from "../../webhook/pod/template-reader.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { type Item, isJson, type Shape, type Source } from "./documents.ts";
-import { judge, patched } from "./judge.ts";
+import type { InFiles } from "./in-files.ts";
+import { contextOf, judge, patched } from "./judge.ts";
+import { configurationIn, predictConfiguration } from "./predict-configuration.ts";
 import { uninject } from "./uninject.ts";
 import { layoutOf, patchDocument, printDocument } from "./yaml-patch.ts";
 
@@ -30,6 +32,8 @@ export interface InjectOptions {
   readonly annotations: Readonly<Record<string, string>>;
   /** whether the output also contains what the webhook would inject */
   readonly full: boolean;
+  /** the objects of all files; absent: the server's files are not checked */
+  readonly inFiles?: (namespace: string) => InFiles;
 }
 
 /**
@@ -97,8 +101,9 @@ export function isMeant({ object, shape }: Item, { annotations }: InjectOptions)
 
 export const NO_SERVER = "no container seems to run Redis or Valkey. If one does, name it with --set container=NAME";
 
-function injectItem(item: Item, shape: Shape, options: InjectOptions, context: InjectContext): Outcome {
-  const { annotations, full } = options;
+function injectItem(item: Item, shape: Shape, options: InjectOptions, defaults: InjectContext): Outcome {
+  const { annotations, full, inFiles } = options;
+  const context = contextOf(item.object, defaults);
   const path = [...shape.podPath, "metadata", "annotations"];
   const requested = Object.entries(annotations)
     .filter(([key, value]) => at(item.object, ...path, key) !== value)
@@ -111,9 +116,23 @@ function injectItem(item: Item, shape: Shape, options: InjectOptions, context: I
   if (requested.length > 0 && !isMeant(item, options)) return { notes: [`not changed, ${NO_SERVER}`] };
   if (item.mistakes.length > 0) return { errors: item.mistakes };
   if (errors.length > 0) return { warnings, errors };
-  const parts = full ? fullOperations(patched(object, operations), shape.podPath, context) : [];
+  const admitted = patched(object, operations);
+  const parts = full ? fullOperations(admitted, shape.podPath, context) : [];
+  const inServerFiles = inFiles ? unfitFiles(at(admitted, ...shape.podPath), inFiles(context.namespace)) : [];
   const note = full ? "injected as the webhook would" : "annotated; the webhook injects the rest when the pods are created";
-  return { operations: [...requested, ...operations, ...below(shape.podPath, parts)], notes: [note], warnings };
+  return {
+    operations: [...requested, ...operations, ...below(shape.podPath, parts)],
+    notes: [note],
+    warnings: [...warnings, ...inServerFiles],
+  };
+}
+
+/** What would keep the group from starting, in files that the webhook cannot read. */
+function unfitFiles(pod: unknown, objects: InFiles): string[] {
+  const template = readTemplate(asObject(pod) ?? {});
+  const server = template.settings.role === "sentinel" ? undefined : serverIn(template);
+  const predictions = server ? predictConfiguration(server, template.settings, configurationIn(server, objects)) : [];
+  return predictions.filter(({ kind }) => kind === "waits").map(({ text }) => text);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** Reads the password that a pod's own arguments, variables or files give its server (`auth: container`). */
+import { defaultUserIn, directivesIn, fileNamedBy, isOff } from "../../webhook/pod/configuration.ts";
 import {
   filePlaces,
   type KeyReference,
@@ -8,6 +9,7 @@ import {
   placesOfOtherOptions,
   type ServerInPod,
 } from "../../webhook/pod/password-source.ts";
+import { DEFAULT_IS_OFF } from "../../webhook/pod/unfit-settings.ts";
 
 export interface ContainerPassword {
   /** "": the server has none */
@@ -22,6 +24,13 @@ export type ReadKey = (reference: KeyReference) => Promise<string | undefined>;
 /** The password cannot be found out. The message never quotes a password. */
 export class UnknownPassword extends Error {
   override readonly name = "UnknownPassword";
+  /** undefined: naming the password in the annotation `auth` helps */
+  readonly help: string | undefined;
+
+  constructor(message: string, help?: string) {
+    super(message);
+    this.help = help;
+  }
 }
 
 /** Each place costs a request, and files may include each other. */
@@ -52,40 +61,33 @@ export async function* passwordsIn(
     const [content, where] = typeof text === "string" ? [text, next.where] : [await read(text), placeName(text)];
     if (content === undefined) continue;
     if (format === "value") yield { password: content, where };
-    else open.unshift(...placesIn(content, format, server).map((place) => ({ place, where })));
+    else open.unshift(...placesIn(content, format, server, where).map((place) => ({ place, where })));
   }
 }
 
 const placeName = ({ kind, name, key }: KeyReference): string => `${kind} ${name}, key ${key}`;
 const asValue = (text: string | undefined): PasswordPlace[] => (text === undefined ? [] : [{ text, format: "value" }]);
 
-/** Captures a directive that can set the password, and its first argument. */
-const DIRECTIVE = /^[ \t]*(requirepass|include|aclfile)[ \t]+("(?:\\.|[^"\\\n]){0,4096}"|'(?:\\'|[^'\n]){0,4096}'|\S+)/gim;
-const DEFAULT_USER = /^user[ \t]+default(?=\s).{0,1024}?[ \t]>(\S+)/m;
-
-function placesIn(content: string, format: Exclude<PasswordPlace["format"], "value">, server: ServerInPod): PasswordPlace[] {
+function placesIn(
+  content: string,
+  format: Exclude<PasswordPlace["format"], "value">,
+  server: ServerInPod,
+  where: string,
+): PasswordPlace[] {
   if (format === "file") return asValue(content.replace(/\n{1,8}$/, ""));
   if (format === "options") return asValue(passwordInOptions(content));
-  // A rule for the user `default` wins over `requirepass`. Otherwise the last line wins.
-  const ofRule = DEFAULT_USER.exec(content)?.[1];
-  if (ofRule !== undefined) return asValue(ofRule);
-  return [...content.matchAll(DIRECTIVE)]
+  const directives = directivesIn(content);
+  const rule = defaultUserIn(directives);
+  // No password would help, so the user must not be asked for one.
+  if (rule !== undefined && isOff(rule)) throw new UnknownPassword(`in ${where}, ${DEFAULT_IS_OFF.problem}`, DEFAULT_IS_OFF.help);
+  const ofRule = rule?.values.find((word) => word.startsWith(">"));
+  if (ofRule !== undefined) return asValue(ofRule.slice(1));
+  // The last line wins.
+  return directives
+    .filter((one) => one.name === "requirepass" || fileNamedBy(one) !== undefined)
     .slice(-MAX_PLACES)
     .toReversed()
-    .flatMap(([, name = "", word = ""]) =>
-      name.toLowerCase() === "requirepass" ? asValue(unquoted(word)) : filePlaces(server, unquoted(word), "config"),
-    );
-}
-
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
-
-/** Reads an argument as the server does (sds.c: sdssplitargs). */
-function unquoted(word: string): string {
-  if (word.startsWith("'")) return word.slice(1, -1).replaceAll("\\'", "'");
-  if (!word.startsWith('"')) return word;
-  return word
-    .slice(1, -1)
-    .replaceAll(/((?:\\x[\da-fA-F]{2})+)|\\(.)/g, (_: string, bytes: string | undefined, one: string) =>
-      bytes === undefined ? (ESCAPES[one] ?? one) : Buffer.from(bytes.replaceAll("\\x", ""), "hex").toString("utf8"),
+    .flatMap(({ name, values: [value] }) =>
+      name === "requirepass" ? asValue(value) : filePlaces(server, value ?? "", "config"),
     );
 }

@@ -65,7 +65,7 @@ export class PasswordCopy {
     if (pod === undefined && copy !== undefined) return copy.password;
     const wanted = await this.#find(pod, inUse, copy).catch((error: unknown): FoundPassword => {
       if (!(error instanceof UnknownPassword) || inUse === undefined) throw error;
-      const message = `${error.message}. Clients log in as before. Correct that, or set ${ANNOTATION.auth}`;
+      const message = `${error.message}. Clients log in as before. ${error.help ?? `Correct that, or set ${ANNOTATION.auth}`}`;
       this.#notifier.raise({ reason: REASON.PasswordNotChanged, message }, this.#name);
       return { password: inUse, where: copy?.where ?? "the running pods", refusedGuess: copy?.refusedGuess };
     });

@@ -2,8 +2,8 @@
  * A manifest can be read in several ways: a variable may look like the password while a configuration file sets another
  * one, or none. This file lists the readings, and chooses the one that the running server accepts (docs/design/security.md).
  */
+import { configFileOf } from "../../webhook/pod/configuration.ts";
 import {
-  configFileOf,
   filePlaces,
   passwordSource,
   passwordVariables,
@@ -34,7 +34,7 @@ async function* readingsOf(server: ServerInPod, read: ReadKey): AsyncGenerator<C
     if (password !== undefined) yield { password, where: `the variable ${name}` };
   }
   // In the server, the rule of the user `default` in an ACL file wins over `requirepass`.
-  const config = configFileOf(server);
+  const config = configFileOf(server.container);
   const inConfig = config === undefined ? [] : filePlaces(server, config, "config");
   try {
     // `where` identifies a reading, and the pod template can have both passwords.

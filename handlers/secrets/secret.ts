@@ -170,7 +170,8 @@ export class GroupSecret {
       if (!(error instanceof UnknownPassword)) throw error;
       if (running === undefined) await this.#readOfRunningPod(pods);
       if (running === undefined && this.#serves(pods)) throw error;
-      const message = `${error.message}, so no pod can start. Correct that, or set ${ANNOTATION.auth} to secret:NAME/KEY or none`;
+      const help = error.help ?? `Correct that, or set ${ANNOTATION.auth} to secret:NAME/KEY or none`;
+      const message = `${error.message}, so no pod can start. ${help}`;
       this.#halted = { reason: REASON.HaltedSecretMissing, message };
       this.#notifier.raise(this.#halted);
       return false;

@@ -17,7 +17,7 @@ export const ON_STATES = {
   ),
   readAboutMissingSecret: look(
     (namespace: string) =>
-      say`put the Secret back, as docs/runbooks.md says under HaltedSecretMissing. See which exist: ${inNamespace(namespace, "get secrets")}`,
+      say`put the Secret back, or correct what the message names (docs/runbooks.md, HaltedSecretMissing). See which Secrets exist: ${inNamespace(namespace, "get secrets")}`,
   ),
   findMissingPods: look(
     ({ namespace, cluster }: GroupId) =>

@@ -5,17 +5,18 @@
 import { ANNOTATION, SECRET_KEY, secretName } from "../../model/names.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { asString, at, field, type JsonObject, objects, type StringMap, strings } from "../json.ts";
+import { argumentOf, hasOnlyOptions, hasOwnAcl, optionOf } from "./configuration.ts";
 import { isAddedExporter } from "./exporter-container.ts";
 import { type PasswordPlace, passwordSource, passwordVariables, type ServerInPod } from "./password-source.ts";
-import { allOptions, startText } from "./plain-server.ts";
+import { startText } from "./plain-server.ts";
 import { isExporter } from "./server-container.ts";
 
 /** Variables with which the usual images and charts set the password of the server. */
 const PASSWORD = /^(REDIS|VALKEY)(_PASSWORD(_FILE)?|CLI_AUTH)$/;
 const USER = /^(REDIS|VALKEY)_USER(NAME)?$/;
 const RAW_SOCKET = /\b(nc|ncat|netcat|socat|telnet)\b|\/dev\/tcp\//;
-/** Matches `--requirepass`. Captures the name of the variable if the value is `$(NAME)`, `${NAME}` or `$NAME`. */
-const OPTION = /--requirepass\s(?:["']?\$[({]?(\w+))?/;
+/** Captures the name of the variable in `$(NAME)`, `${NAME}` or `$NAME`. */
+const VARIABLE = /^\$[({]?(\w+)/;
 
 /** Returns warnings that name the annotation or the Secret to use. `server` is the Redis container of `pod`. */
 export function passwordWarnings(pod: JsonObject, server: JsonObject, settings: GroupSettings): string[] {
@@ -66,26 +67,25 @@ function serverWarning(pod: JsonObject, server: JsonObject): string[] {
  * password is visible. Returns undefined if the server has a password that is not taken from a Secret.
  */
 export function passwordOf(server: JsonObject): string | undefined {
-  const options = allOptions(server);
   // A stock image ignores variables such as REDIS_PASSWORD.
-  if (options !== undefined && (options.get("requirepass") ?? "") === "") return "none";
+  if (hasOnlyOptions(server) && !argumentOf(server, "requirepass")) return "none";
   return visiblePassword(server);
 }
 
 /** Like `passwordOf`, but returns `container` if the handlers can find the password, or find that there is none. */
 export function authOf(server: ServerInPod): string | undefined {
   const auth = passwordOf(server.container);
-  if (auth === "none" && allOptions(server.container) !== undefined) return auth;
+  if (auth === "none" && hasOnlyOptions(server.container)) return auth;
   if (auth?.startsWith("secret:")) return auth;
   const source = passwordSource(server);
   if (source === undefined) return undefined;
   return source.places.length > 0 ? "container" : auth;
 }
 
-/** Returns undefined if only a file or `envFrom` shows whether the server has a password. */
+/** Returns undefined if only a file, an ACL rule or `envFrom` shows whether the server has a password. */
 export function hasPassword(server: ServerInPod): boolean | undefined {
   const auth = authOf(server);
-  if (auth === "none") return false;
+  if (auth === "none") return hasOwnAcl(server.container) ? undefined : false;
   const source = passwordSource(server);
   return source === undefined || source.isCertain || onlySecretOf(server) !== undefined || undefined;
 }
@@ -115,11 +115,11 @@ export const checkPasswordSource = (server: ServerInPod, { auth, role, adoption 
 
 function visiblePassword(server: JsonObject): string | undefined {
   const variables = variablesOf(server).filter((variable) => field(variable, "value") !== "");
-  const option = OPTION.exec(startText(server));
+  const option = optionOf(server, "requirepass");
   const passwords = variables.filter((variable) =>
-    option === null ? PASSWORD.test(nameOf(variable)) : nameOf(variable) === option[1],
+    option === undefined ? PASSWORD.test(nameOf(variable)) : nameOf(variable) === VARIABLE.exec(option)?.[1],
   );
-  if (option === null && passwords.length === 0) return "none";
+  if (option === undefined && passwords.length === 0) return "none";
   const [secret] = passwords.flatMap((variable) => secretOf(variable) ?? []);
   return secret === undefined ? undefined : `secret:${secret}`;
 }

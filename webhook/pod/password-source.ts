@@ -2,8 +2,8 @@
  * Traces where a container's server gets its password, for `auth: container`. The webhook learns whether that is
  * possible, and the handlers read the places (handlers/secrets/container-password.ts). Pure.
  */
-import { INJECTED } from "../../model/names.ts";
-import { asString, at, field, type JsonObject, named, objects, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, named, objects } from "../json.ts";
+import { configFileOf, fileNamedBy, optionsOf, wordsOf } from "./configuration.ts";
 
 export interface KeyReference {
   readonly kind: "Secret" | "ConfigMap";
@@ -38,9 +38,6 @@ const OPTION_VARIABLES: readonly string[] = ["REDIS_ARGS", "REDIS_EXTRA_FLAGS", 
 /** Captures the value as one word of a shell, with its quotes. */
 const OPTION = /--requirepass[ \t]+(?:\\\n\s*)?((?:"[^"]*"|'[^']*'|\$\([^()]*\)|[^\s;&|"']){1,1024})/;
 const STARTS_SERVER = /(?:redis|valkey)-server\b/;
-const CONFIG_FILE = /(?:^|-server[\s\\]+["']?)(\/[\w./-]+\.conf)\b/;
-
-export const configFileOf = (server: ServerInPod): string | undefined => CONFIG_FILE.exec(wordsOf(server).join(" "))?.[1];
 
 /** Returns undefined if the server has a password that cannot be traced, such as one that a script computes. */
 export function passwordSource(server: ServerInPod): PasswordSource | undefined {
@@ -50,9 +47,9 @@ export function passwordSource(server: ServerInPod): PasswordSource | undefined 
     if (first?.text === "") return { places: [], isCertain: false };
     return first === undefined ? undefined : { places: given, isCertain: true };
   }
-  const line = wordsOf(server).join(" ");
+  const line = lineOf(server);
   const image = asString(field(server.container, "image")) ?? "";
-  const file = configFileOf(server);
+  const file = configFileOf(server.container);
   const mounted = file === undefined ? [] : filePlaces(server, file, "config");
   const config = file === undefined || mounted.length > 0 ? mounted : ofWrittenConfig(server, file);
   // A server that is started directly ignores variables. In envFrom they may be meant for other programs.
@@ -73,15 +70,16 @@ export function passwordSource(server: ServerInPod): PasswordSource | undefined 
   return config === undefined && places.length === 0 ? undefined : { places, isCertain };
 }
 
-const OPTION_WITH_FILE = /--(?:aclfile|include)[\s\\]{1,64}["']?(\/[\w./-]+)/g;
 /** Captures the first password in the rule of the user `default`. The rule ends at the next option. */
 const OPTION_WITH_RULE = /(?:^|\s)--user[ \t]+["']?default(?=\s)(?:(?!\s--).){0,1024}?[ \t]["'\\]?>([^\s"']+)/;
 
 /** The places of a password that the options `--user default`, `--aclfile` and `--include` give the server. */
 export function placesOfOtherOptions(server: ServerInPod): PasswordPlace[] {
-  const line = wordsOf(server).join(" ");
+  const line = lineOf(server);
   const inRule = OPTION_WITH_RULE.exec(line)?.[1];
-  const paths = [...line.matchAll(OPTION_WITH_FILE)].map(([, path = ""]) => path).slice(-MAX_PATHS);
+  const paths = optionsOf(server.container)
+    .flatMap((option) => fileNamedBy(option) ?? [])
+    .slice(-MAX_PATHS);
   return [
     ...(inRule === undefined ? [] : ofShellWord(server, inRule, line)),
     ...paths.toReversed().flatMap((path) => filePlaces(server, path, "config")),
@@ -94,7 +92,7 @@ const LIKE_PASSWORD = /pass|auth|(^|_)pwd?$/i;
 
 /** The variables of the server that may hold its password, the likeliest first. Only the running server can tell. */
 export function passwordVariables(server: ServerInPod): (PasswordPlace & { readonly name: string })[] {
-  const inOption = /\$[({]?(\w+)/.exec(OPTION.exec(wordsOf(server).join(" "))?.[1] ?? "")?.[1];
+  const inOption = /\$[({]?(\w+)/.exec(OPTION.exec(lineOf(server))?.[1] ?? "")?.[1];
   const alike = objects(field(server.container, "env"))
     .map(({ object }) => asString(field(object, "name")) ?? "")
     .filter((name) => LIKE_PASSWORD.test(name) && !name.endsWith("_FILE"));
@@ -128,10 +126,10 @@ function ofWrittenConfig(server: ServerInPod, file: string): PasswordPlace[] | u
     .filter(({ object }) => !OF_REDIS_HA.container.test(asString(field(object, "name")) ?? ""))
     .filter(({ object }) => volume !== undefined && named(field(object, "volumeMounts"), volume) !== undefined)
     .map(({ object }) => ({ pod: server.pod, container: object }));
-  const setter = [server, ...initContainers].find((one) => wordsOf(one).join(" ").includes("requirepass"));
+  const setter = [server, ...initContainers].find((one) => lineOf(one).includes("requirepass"));
   if (setter !== undefined) {
-    const value = WRITES_DIRECTIVE.exec(wordsOf(setter).join(" "))?.[1];
-    const places = value === undefined ? onlySecretOf(setter) : ofShellWord(setter, value, wordsOf(setter).join(" "));
+    const value = WRITES_DIRECTIVE.exec(lineOf(setter))?.[1];
+    const places = value === undefined ? onlySecretOf(setter) : ofShellWord(setter, value, lineOf(setter));
     return places.length > 0 ? places : undefined;
   }
   // Without the directive in a script, an init container copies a template of the file, and may fill in a password.
@@ -142,7 +140,7 @@ function ofWrittenConfig(server: ServerInPod, file: string): PasswordPlace[] | u
   });
 }
 
-const pathsIn = (script: ServerInPod): string[] => [...new Set(wordsOf(script).join(" ").match(PATHS))].slice(0, MAX_PATHS);
+const pathsIn = (script: ServerInPod): string[] => [...new Set(lineOf(script).match(PATHS))].slice(0, MAX_PATHS);
 
 /**
  * The only key of a Secret that a container reads, as a variable or as a file that its script names; empty if there are several.
@@ -173,7 +171,7 @@ const QUOTED = /^(["'])(.*)\1$/s;
 
 /** The places of the value of `--requirepass`; undefined without that option, and empty if it cannot be traced. */
 function ofOption(server: ServerInPod): PasswordPlace[] | undefined {
-  const words = wordsOf(server);
+  const words = wordsOf(server.container);
   if (words.includes("--requirepass")) return expanded(server, words[words.lastIndexOf("--requirepass") + 1] ?? "", "value");
   const script = [...words, ...OPTION_VARIABLES.map((name) => literalOf(server, name))].find((text) => OPTION.test(text));
   const word = OPTION.exec(script ?? "")?.[1];
@@ -256,8 +254,7 @@ function keyPlaces(
   return [{ text: { kind, name, key, optional: at(reference, "optional") === true }, format }];
 }
 
-const wordsOf = ({ container }: ServerInPod): string[] =>
-  ["command", "args"].flatMap((key) => strings(field(container, key)) ?? []).filter((word) => word !== INJECTED.redisCommand);
+const lineOf = ({ container }: ServerInPod): string => wordsOf(container).join(" ");
 
 const variableOf = ({ container }: ServerInPod, name: string): JsonObject | undefined =>
   objects(field(container, "env")).findLast(({ object }) => field(object, "name") === name)?.object;

@@ -1,7 +1,8 @@
 /** Reads from a pod template how a plain Redis runs: its port, and where its data is. Configuration files are not visible. */
 import { REDIS_PORT } from "../../model/names.ts";
-import { asNumber, asString, at, field, type JsonObject, named, objects, strings } from "../json.ts";
-import { plainTlsOf } from "./plain-tls.ts";
+import { asNumber, asString, at, field, type JsonObject, named, objects } from "../json.ts";
+import { argumentOf, hasOnlyOptions, hasOwnAcl, optionOf, wordsOf } from "./configuration.ts";
+import { plainTlsOf, settingOf } from "./plain-tls.ts";
 
 /** The command line of a container, and its variables as `NAME=VALUE`, in one text. */
 export function startText(server: JsonObject): string {
@@ -11,55 +12,32 @@ export function startText(server: JsonObject): string {
   return [...wordsOf(server), ...variables].join(" ");
 }
 
-const wordsOf = (server: JsonObject): string[] => ["command", "args"].flatMap((key) => strings(field(server, key)) ?? []);
-
-/**
- * The options of a server whose command line is its whole configuration, by name. Returns undefined if a script, a
- * configuration file or an unknown image may add settings.
- */
-export function allOptions(server: JsonObject): ReadonlyMap<string, string> | undefined {
-  const words = wordsOf(server);
-  const image = asString(field(server, "image")) ?? "";
-  const isStock = /(^|\/)(redis|valkey)(:[^/]*|@[^/]*)?$/.test(image) && !image.includes("bitnami");
-  if (!isStock) return undefined;
-  const rest = /(^|\/)(redis|valkey)-server$/.test(words[0] ?? "") ? words.slice(1) : words;
-  if (rest.length > 0 && !rest[0]?.startsWith("--")) return undefined;
-  const options = new Map<string, string>();
-  for (const option of ` ${rest.join(" ")}`.split(" --").slice(1)) {
-    const [name = "", ...values] = option.trim().split(" ");
-    options.set(name.toLowerCase(), values.join(" ").replaceAll(/["']/g, ""));
-  }
-  return options.has("include") ? undefined : options;
-}
-
 /** The images of the Redis and Valkey projects, also through a mirror. Any other image may have its own command and folder. */
 export const isOfficialImage = (image: string): boolean =>
   /^(docker\.io\/)?redis([:@]|$)|(^|\/)(library\/redis|valkey\/valkey)([:@]|$)/.test(image);
 
 /** The port on which the server listens: from its options or variables, else the only port that it declares. */
 export function serverPortOf(server: JsonObject): number {
-  const tls = plainTlsOf(server, startText(server));
+  const tls = plainTlsOf(server);
   if (tls !== undefined) return tls.plaintextPort ?? tls.port;
-  const literal = (reference: string, name: string): string =>
-    asString(field(named(field(server, "env"), name)?.object, "value")) ?? reference;
-  const text = startText(server).replace(/(?<=--port ["']?)\$[({]?(\w+)[)}]?/, literal);
-  const given = /(?:--port ["']?|\b(?:REDIS|VALKEY)_PORT_NUMBER=)([1-9]\d{0,4})\b/.exec(text)?.[1];
-  if (given !== undefined) return Number(given);
-  const options = allOptions(server);
-  if (options !== undefined && !options.has("port")) return REDIS_PORT;
+  const given = settingOf(server, "port", "PORT_NUMBER") ?? "";
+  if (/^[1-9]\d{0,4}$/.test(given)) return Number(given);
+  if (hasOnlyOptions(server) && optionOf(server, "port") === undefined) return REDIS_PORT;
   const [only, second] = objects(field(server, "ports")).map(({ object }) => asNumber(field(object, "containerPort")));
   return only !== undefined && second === undefined ? only : REDIS_PORT;
 }
 
 /** Whether `serverPortOf` is more than a guess. A second declared port, such as an exporter's, hides that of a file. */
 export const showsPort = (server: JsonObject): boolean =>
-  allOptions(server) !== undefined ||
-  /--port |_PORT_NUMBER=/.test(startText(server)) ||
+  hasOnlyOptions(server) ||
+  optionOf(server, "port") !== undefined ||
+  startText(server).includes("_PORT_NUMBER=") ||
   objects(field(server, "ports")).length === 1;
 
-/** Whether a configuration file, or variables that the pod template does not show, may give the server a password. */
+/** Whether a file, an ACL rule, or variables that the pod template does not show, may give the server a password. */
 export const mayHidePassword = (server: JsonObject): boolean =>
-  allOptions(server) === undefined && (/\.conf\b/.test(startText(server)) || objects(field(server, "envFrom")).length > 0);
+  hasOwnAcl(server) ||
+  (!hasOnlyOptions(server) && (/\.conf\b/.test(startText(server)) || objects(field(server, "envFrom")).length > 0));
 
 /** Whether the command line or a variable makes some pods replicas. */
 export const mentionsReplication = (server: JsonObject): boolean =>
@@ -84,13 +62,13 @@ export interface SharedVolume {
 export const SHARED_SOURCES: readonly string[] = ["persistentVolumeClaim", "hostPath", "nfs"];
 
 const dataFolderOf = (server: JsonObject): string =>
-  /--dir ["']?([^\s"']+)/.exec(startText(server))?.[1] ?? asString(field(server, "workingDir")) ?? "/data";
+  optionOf(server, "dir") || (asString(field(server, "workingDir")) ?? "/data");
 
 /** The writable mounts of the server in which it certainly keeps no data. Empty if a file or the image may choose the folder. */
 export function mountsBesideData(server: JsonObject): JsonObject[] {
   const folder = `${dataFolderOf(server)}/`.replace(/\/\/$/, "/");
   const isPlainPath = /^(\/[\w-]+)+\/$/.test(folder);
-  if (!isPlainPath || !isOfficialImage(asString(field(server, "image")) ?? "") || allOptions(server) === undefined) return [];
+  if (!isPlainPath || !isOfficialImage(asString(field(server, "image")) ?? "") || !hasOnlyOptions(server)) return [];
   return objects(field(server, "volumeMounts"))
     .map(({ object }) => object)
     .filter((mount) => {
@@ -101,10 +79,10 @@ export function mountsBesideData(server: JsonObject): JsonObject[] {
 
 /** Returns the volumes of the server that a new pod would share with the old pod. That of the data folder comes first. */
 export function sharedVolumesOf(volumes: readonly JsonObject[], server: JsonObject): SharedVolume[] {
-  const options = allOptions(server);
+  const isKnown = hasOnlyOptions(server);
   const folder = dataFolderOf(server);
   const idle = mountsBesideData(server);
-  const saves = options !== undefined && (options.get("appendonly") === "yes" || /^[1-9]/.test(options.get("save") ?? "1"));
+  const saves = isKnown && (argumentOf(server, "appendonly") === "yes" || /^[1-9]/.test(argumentOf(server, "save") ?? "1"));
   const shared = objects(field(server, "volumeMounts")).flatMap(({ object: mount }) => {
     if (idle.includes(mount) || field(mount, "readOnly") === true || field(mount, "subPathExpr") !== undefined) return [];
     const name = asString(field(mount, "name")) ?? "";
@@ -123,7 +101,7 @@ export function sharedVolumesOf(volumes: readonly JsonObject[], server: JsonObje
         source,
         hasFolder,
         keepsData: saves && hasFolder && source !== "hostPath",
-        savesNothing: options !== undefined && !saves,
+        savesNothing: isKnown && !saves,
       },
     ];
   });

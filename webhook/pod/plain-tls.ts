@@ -1,6 +1,7 @@
 /** Reads from a pod template whether a plain Redis speaks TLS, and where its certificate is. Configuration files are not visible. */
 import { REDIS_PORT, TLS_FILES } from "../../model/names.ts";
 import { asObject, asString, at, field, type JsonObject, named, objects } from "../json.ts";
+import { literalsOf, optionOf } from "./configuration.ts";
 import type { ServerInPod } from "./password-source.ts";
 
 export interface PlainTls {
@@ -9,24 +10,24 @@ export interface PlainTls {
   readonly plaintextPort: number | undefined;
 }
 
-/** The value of an option, or else of a variable of Bitnami's image. A reference to a literal variable is resolved. */
-function valueIn(server: JsonObject, text: string, option: string, variable: string): string | undefined {
-  const found =
-    new RegExp(`--${option} ["']?([^\\s"']+)`).exec(text) ?? new RegExp(`\\b(?:REDIS|VALKEY)_${variable}=(\\S+)`).exec(text);
-  const name = /^\$[({]?(\w+)[)}]?$/.exec(found?.[1] ?? "")?.[1];
-  return name === undefined ? found?.[1] : asString(field(named(field(server, "env"), name)?.object, "value"));
+/** A variable of Bitnami's image. */
+const variableOf = (server: JsonObject, name: string): string | undefined =>
+  literalsOf(server).get(`REDIS_${name}`) || literalsOf(server).get(`VALKEY_${name}`) || undefined;
+
+/** The value of an option, or else of a variable of Bitnami's image. Undefined also if it refers to an unknown variable. */
+export function settingOf(server: JsonObject, option: string, variable: string): string | undefined {
+  const value = optionOf(server, option) ?? variableOf(server, variable);
+  return value?.startsWith("$") ? undefined : value;
 }
 
-/**
- * Returns undefined if the template shows no TLS.
- * @param text the result of `startText`
- */
-export function plainTlsOf(server: JsonObject, text: string): PlainTls | undefined {
-  const isBitnami = /\b(?:REDIS|VALKEY)_TLS_ENABLED=(yes|true)\b/.test(text);
-  if (!isBitnami && !text.includes("--tls-port")) return undefined;
-  const port = Number(valueIn(server, text, "tls-port", "TLS_PORT(?:_NUMBER)?") ?? (isBitnami ? REDIS_PORT : 0));
+/** Returns undefined if the template shows no TLS. */
+export function plainTlsOf(server: JsonObject): PlainTls | undefined {
+  const isBitnami = /^(yes|true)$/.test(variableOf(server, "TLS_ENABLED") ?? "");
+  if (!isBitnami && optionOf(server, "tls-port") === undefined) return undefined;
+  const given = settingOf(server, "tls-port", "TLS_PORT_NUMBER") ?? variableOf(server, "TLS_PORT");
+  const port = Number(given ?? (isBitnami ? REDIS_PORT : 0));
   if (!Number.isInteger(port) || port <= 0) return undefined;
-  const plaintextPort = Number(valueIn(server, text, "port", "PORT_NUMBER") ?? REDIS_PORT);
+  const plaintextPort = Number(settingOf(server, "port", "PORT_NUMBER") ?? REDIS_PORT);
   // A server cannot speak both on one port, so a file or Bitnami's script has turned plaintext off.
   return { port, plaintextPort: plaintextPort > 0 && plaintextPort !== port ? plaintextPort : undefined };
 }
@@ -38,8 +39,8 @@ const FILE_SETTINGS = [
 ] as const;
 
 /** The Secret from which the server reads certificate, key and CA, if it has them under the keys that a group needs. */
-export function certificateSecretOf({ pod, container }: ServerInPod, text: string): string | undefined {
-  const paths = FILE_SETTINGS.map(([option, variable]) => valueIn(container, text, option, variable));
+export function certificateSecretOf({ pod, container }: ServerInPod): string | undefined {
+  const paths = FILE_SETTINGS.map(([option, variable]) => settingOf(container, option, variable));
   for (const { object: mount } of objects(field(container, "volumeMounts"))) {
     const folder = (asString(field(mount, "mountPath")) ?? "").replace(/\/$/, "");
     if (FILE_SETTINGS.some(([, , key], index) => paths[index] !== `${folder}/${key}`)) continue;

@@ -36,13 +36,20 @@ function originalOfWorkload(workload: JsonObject): string | undefined {
     ...stringMap(at(workload, "metadata", map)),
     ...stringMap(at(template, "metadata", map)),
   });
-  // The template may still have an `empty-dir` that this update removes.
-  const { [ANNOTATION.emptyDir]: _, ...annotations } = merged("annotations");
-  const metadata = { annotations, labels: merged("labels") };
-  const read = readTemplate({ metadata, spec: at(template, "spec") });
+  const withEmptyDir = (volumes: string | undefined): PodTemplate => {
+    const { [ANNOTATION.emptyDir]: _, ...others } = merged("annotations");
+    const annotations = volumes === undefined ? others : { ...others, [ANNOTATION.emptyDir]: volumes };
+    return readTemplate({ metadata: { annotations, labels: merged("labels") }, spec: at(template, "spec") });
+  };
+  // The template may still have an `empty-dir` that this update removes. So it counts only if it must tell several volumes apart.
+  const read = withEmptyDir(undefined);
+  const emptyDir = [workload, template]
+    .map((one) => stringMap(at(one, "metadata", "annotations"))[ANNOTATION.emptyDir])
+    .find(Boolean);
+  const volume = replaceableVolume(read) ?? (emptyDir === undefined ? undefined : replaceableVolume(withEmptyDir(emptyDir)));
   // An adoption also needs the access modes of a claim without Redis data (keepOtherClaims in workload/adoption.ts).
   const [other] = read.isInGroup ? unusedClaimsOf(read) : [];
-  return replaceableVolume(read)?.original ?? (other === undefined ? undefined : claimNameOf(read, other));
+  return volume?.original ?? (other === undefined ? undefined : claimNameOf(read, other));
 }
 
 function originalOfPod(pod: JsonObject): string | undefined {

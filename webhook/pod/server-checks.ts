@@ -8,8 +8,8 @@ import { redisBytes } from "../../model/settings/redis-size.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { mebibytes } from "../../model/status/pod-remarks.ts";
 import { asString } from "../json.ts";
+import { optionOf } from "./configuration.ts";
 import type { ServerInPod } from "./password-source.ts";
-import { startText } from "./plain-server.ts";
 import { codeThatNeedsMaster } from "./start-code.ts";
 
 export interface Server extends ServerInPod {
@@ -25,8 +25,6 @@ export interface Remark {
   readonly level?: "hint" | "warning" | "broken";
 }
 
-/** Leaves out a value with a variable. A configuration file is not visible here. */
-const MAXMEMORY = /--maxmemory ["']?(\d[\w.]{0,24})(?=["'\s;]|$)/gi;
 /** Redis runs commands in one thread, and a snapshot in a second process. A limit below one core throttles even the first. */
 const LEAST_CPU_LIMIT = 1000;
 
@@ -34,8 +32,9 @@ export const serviceOf = (settings: GroupSettings): string => settings.masterSer
 
 export const SERVER_CHECKS = {
   maxmemory: ({ pod, container }: ServerInPod): Remark[] => {
-    const given = [...startText(container).matchAll(MAXMEMORY)].at(-1)?.[1];
-    if (given === undefined) return [];
+    const given = optionOf(container, "maxmemory") ?? "";
+    // A script may compute the value.
+    if (!/^\d[\w.]{0,24}$/.test(given)) return [];
     const bytes = redisBytes(given);
     if (bytes === undefined)
       return [{ problem: `--maxmemory ${given}: the server will not start`, advice: ADVICE.useRedisUnits() }];

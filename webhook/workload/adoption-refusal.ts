@@ -64,10 +64,12 @@ export function adoptionRefusal(change: WorkloadChange, namespace: string, obsta
   const shared = obstacles.find((obstacle) => obstacle.kind === "shared");
   const alternatives: string[] = [];
   if (shared?.remedy === "one-pod" && shared.way.kind === "closed" && !shared.way.needsFile) {
-    const inMemory = obstacles.map(
-      (obstacle): AdoptionObstacle => (obstacle === shared ? { ...shared, remedy: "empty-dir" } : obstacle),
-    );
-    alternatives.push(`${IN_MEMORY}, end with this instead: ${commandsFor(change, namespace, asked, inMemory).at(-1)}`);
+    for (const [condition, volumes] of waysWithout(shared)) {
+      const instead = obstacles.map(
+        (one): AdoptionObstacle => (one === shared ? { ...shared, volumes, remedy: "empty-dir" } : one),
+      );
+      alternatives.push(`${condition}, end with this instead: ${commandsFor(change, namespace, asked, instead).at(-1)}`);
+    }
   }
   if (shared === undefined && obstacles.some(({ kind }) => kind === "several"))
     alternatives.push(`To give up the data in memory, add ${ANNOTATION.adoption}=start-empty to your change.`);
@@ -77,17 +79,25 @@ export function adoptionRefusal(change: WorkloadChange, namespace: string, obsta
 
 const IN_MEMORY = `For three pods whose data ends with the last of them, unless you add ${ANNOTATION.archive}`;
 
+/** The choices that lead to three pods: when each is right, and the volumes that the pods then do without. */
+function waysWithout({ volumes }: SharedFolder): (readonly [condition: string, volumes: readonly string[]])[] {
+  const [likeliest, ...others] = new Set(volumes);
+  const onVolumes = `For three pods with a PVC each, if the data is on volume "${likeliest}" and the files of "${others.join()}" may end with each pod`;
+  return [...(others.length > 0 ? [[onVolumes, others] as const] : []), [IN_MEMORY, volumes]];
+}
+
 /** Words the refusal of several pods on one volume, for a workload that is new or already in a group. */
 export function sharedFolderRefusal(change: WorkloadChange, namespace: string): string {
   const obstacle = sharedFolderOf(change);
   const { way } = obstacle;
   // The other settings are left out: the text must stay the same to count as an error that the workload already had.
-  const command = (remedy: SharedFolder["remedy"]): string =>
-    commandsFor(change, namespace, {}, [{ ...obstacle, remedy }]).join();
+  const command = (remedy: SharedFolder["remedy"], volumes = obstacle.volumes): string =>
+    commandsFor(change, namespace, {}, [{ ...obstacle, remedy, volumes }]).join();
   if (way.kind === "open")
     return `${problemOf(obstacle)}. Add these annotations to the manifest, or run:\n    ${command("claims")}`;
   const durable = `${sharedProblem(obstacle)}. Keep one pod on that volume, or use a StatefulSet with volumeClaimTemplates`;
-  return way.needsFile ? durable : `${durable}. ${IN_MEMORY}, run: ${command("empty-dir")}`;
+  const others = waysWithout(obstacle).map(([condition, volumes]) => `${condition}, run: ${command("empty-dir", volumes)}`);
+  return way.needsFile ? durable : `${durable}. ${others.join("\n  ")}`;
 }
 
 function sharedProblem({ volumes, way }: SharedFolder): string {

@@ -4,9 +4,10 @@
  */
 import { ANNOTATION, masterServiceName, REDIS_PORT, secretName } from "../../model/names.ts";
 import type { StringMap } from "../json.ts";
+import { hasOwnAcl } from "../pod/configuration.ts";
 import { authOf, hasReading, needsNamedSecret, passwordOf } from "../pod/known-password.ts";
 import type { ServerInPod } from "../pod/password-source.ts";
-import { mayHidePassword, serverPortOf, startText } from "../pod/plain-server.ts";
+import { mayHidePassword, serverPortOf } from "../pod/plain-server.ts";
 import { certificateSecretOf, plainTlsOf } from "../pod/plain-tls.ts";
 import { claimNameOf, serverIn, unusedClaimsOf, withAnnotations } from "../pod/template-reader.ts";
 import type { InjectContext } from "../pod/view.ts";
@@ -193,7 +194,8 @@ function keepPassword(beginning: Beginning): Contribution {
   // With a fixed role the group has several workloads. `container` does not suit them: the others may lack the password.
   const isOnlyWorkload = settings.role === "auto";
   const auth = isOnlyWorkload ? authOf(running) : passwordOf(running.container);
-  if (auth !== "none" && isOnlyWorkload && willAskServer(beginning)) return { settings: { [ANNOTATION.auth]: "container" } };
+  const mayHavePassword = auth !== "none" || hasOwnAcl(running.container);
+  if (mayHavePassword && isOnlyWorkload && willAskServer(beginning)) return { settings: { [ANNOTATION.auth]: "container" } };
   if (auth === undefined) return { obstacles: [{ kind: "password" }] };
   // If `none` is wrong, a copy fails and the old pod keeps serving. Any other way would remove the password unnoticed.
   if (auth === "none" && wayAfterRefusal(beginning) !== "copy" && mayHidePassword(running.container))
@@ -215,14 +217,13 @@ const willAskServer = (beginning: Beginning): boolean =>
 
 /** A group speaks either TLS or plaintext on its port. Without the annotation, a second port for TLS stays as it is. */
 function keepTls({ settings, server }: Beginning): Contribution {
-  const text = startText(server.container);
-  const tls = plainTlsOf(server.container, text);
+  const tls = plainTlsOf(server.container);
   if (tls === undefined)
     return settings.tlsSecret === undefined
       ? {}
       : { warnings: [`${ANNOTATION.tls}: clients without TLS cannot connect to the group`] };
   if (settings.tlsSecret === undefined)
-    return tls.plaintextPort === undefined ? { obstacles: [{ kind: "tls", secret: certificateSecretOf(server, text) }] } : {};
+    return tls.plaintextPort === undefined ? { obstacles: [{ kind: "tls", secret: certificateSecretOf(server) }] } : {};
   if (tls.plaintextPort === undefined) return {};
   return {
     warnings: [`${ANNOTATION.tls}: closes port ${tls.plaintextPort}, which has no TLS. Without this annotation, both ports stay`],
@@ -230,7 +231,7 @@ function keepTls({ settings, server }: Beginning): Contribution {
 }
 
 function keepPort({ template, settings, server }: Beginning): Contribution {
-  const tls = settings.tlsSecret === undefined ? undefined : plainTlsOf(server.container, startText(server.container));
+  const tls = settings.tlsSecret === undefined ? undefined : plainTlsOf(server.container);
   const port = tls?.port ?? serverPortOf(server.container);
   if (port === REDIS_PORT || template.annotations[ANNOTATION.port] !== undefined) return {};
   return { settings: { [ANNOTATION.port]: String(port) } };

@@ -1,8 +1,10 @@
 /** The table of all that the webhook refuses in a workload, or warns of. `kubectl` prints the messages in its order. Pure. */
 import { ANNOTATION, LABEL } from "../../model/names.ts";
+import { optionsOf } from "../pod/configuration.ts";
 import type { InjectContext, InjectResult } from "../pod/pod.ts";
 import { runsServer } from "../pod/server-container.ts";
 import { serverIn } from "../pod/template-reader.ts";
+import { unfitSettings } from "../pod/unfit-settings.ts";
 import type { Adoption } from "./adoption.ts";
 import { sharedFolderRefusal } from "./adoption-refusal.ts";
 import { checkClaimPerPod } from "./claim-per-pod.ts";
@@ -13,7 +15,6 @@ import { oneNodeWarnings } from "./one-node.ts";
 import { checkPasswordStep, passwordStepWarnings } from "./password-steps.ts";
 import { probeLoginWarnings } from "./probe-login.ts";
 import { checkRelease } from "./release-tag.ts";
-import { checkRestrictions } from "./restrictions.ts";
 import type { RollOutPlan } from "./roll-out.ts";
 import { checkRunning } from "./running.ts";
 import type { Transition, WorkloadChange } from "./transition.ts";
@@ -56,7 +57,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "object", errors: ({ change }) => checkServer(change) },
   { on: ALL, about: "object", errors: ({ pod }) => pod.errors },
   { on: ALL, about: "object", errors: ({ change, context }) => releaseErrors(change, context) },
-  { on: ALL, about: "object", errors: ({ change }) => checkRestrictions(change) },
+  { on: ALL, about: "object", errors: ({ change }) => checkOptions(change) },
   { on: ALL, about: "object", errors: volumeErrors },
   { on: UPDATES, about: "change", errors: ({ adoption }) => adoption.errors },
   { on: UPDATES, about: "change", errors: ({ settings }) => settings.errors },
@@ -93,6 +94,13 @@ export function runChecks(planned: PlannedChange, isWanted: (check: WorkloadChec
     errors: checks.flatMap(({ errors }) => errors?.(planned) ?? []),
     warnings: checks.flatMap(({ warnings }) => warnings?.(planned) ?? []),
   };
+}
+
+function checkOptions({ template, settings, isInGroup, transition }: WorkloadChange): string[] {
+  const server = isInGroup && settings.role !== "sentinel" ? serverIn(template) : undefined;
+  const unfit = server === undefined ? [] : unfitSettings(server, settings, optionsOf(server.container));
+  // An adoption has its own refusal for TLS, with commands.
+  return unfit.filter(({ name }) => name !== "tls-port" || transition !== "adopt").map(({ text }) => text);
 }
 
 /** Another program would not start in a member, and its Service would lead to the group's master. */

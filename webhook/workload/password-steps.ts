@@ -7,9 +7,9 @@ import { type AdvisedWorkload, workloadNamed } from "../../model/advice/kubectl.
 import { ANNOTATION, passwordCopyName, SECRET_KEY } from "../../model/names.ts";
 import { passwordSecretOf } from "../../model/users/passwords.ts";
 import { type JsonObject, strings } from "../json.ts";
+import { hasOwnAcl } from "../pod/configuration.ts";
 import { hasPassword, onlySecretOf } from "../pod/known-password.ts";
-import type { ServerInPod } from "../pod/password-source.ts";
-import { isOfficialImage, startText } from "../pod/plain-server.ts";
+import { isOfficialImage } from "../pod/plain-server.ts";
 import { runsServer } from "../pod/server-container.ts";
 import { type PodTemplate, serverIn } from "../pod/template-reader.ts";
 import { isSameGroup } from "./running.ts";
@@ -18,14 +18,6 @@ import type { WorkloadFacts } from "./workload-reader.ts";
 
 /** "unknown": only a configuration file shows whether the server has a password. */
 type Stage = "none" | "optional" | "required" | "unknown";
-
-const hasOwnAcl = (container: JsonObject): boolean => /--aclfile\b|--user\s+["']?default\b/.test(startText(container));
-
-/** Returns undefined if only a file or an ACL rule could show it. */
-function showsPassword(server: ServerInPod): boolean | undefined {
-  const has = hasPassword(server);
-  return has === false && hasOwnAcl(server.container) ? undefined : has;
-}
 
 /**
  * The user may replace an unknown `container` by `none` or by a Secret, to say what the file contains. A generated password
@@ -36,7 +28,7 @@ function stageOf(template: PodTemplate, other: PodTemplate): Stage {
   if (authOptional) return "optional";
   if (auth.kind !== "container") return auth.kind === "none" ? "none" : "required";
   const server = serverIn(template);
-  const has = server === undefined || showsPassword(server);
+  const has = server === undefined || hasPassword(server);
   if (has !== undefined) return has ? "required" : "none";
   return other.settings.auth.kind === "generated" ? "none" : "unknown";
 }
@@ -120,7 +112,7 @@ export function checkPasswordStays({ template, oldSettings }: WorkloadChange, ol
   // An adoption that has not ended may be waiting because its password is wrong, and a mistaken one must be easy to undo.
   if (old.record.pods !== undefined || runsServer(member.container) === false) return [];
   // The password may be in a file, which the webhook cannot read. `container` is the user's word for that.
-  const has = showsPassword(plain);
+  const has = hasPassword(plain);
   const secret = oldSettings.auth.kind === "container" ? undefined : passwordSecretOf(oldSettings, oldSettings);
   if (has ?? secret === undefined) return [];
   const cause =

@@ -2,7 +2,7 @@
 import { ADVICE } from "../../model/advice/catalogue.ts";
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { ANNOTATION, INJECTED } from "../../model/names.ts";
-import { allOptions, startText } from "../pod/plain-server.ts";
+import { hasOnlyOptions } from "../pod/configuration.ts";
 import { plainTlsOf } from "../pod/plain-tls.ts";
 import { probesUnfitFor } from "../pod/probes.ts";
 import { type PodTemplate, serverIn } from "../pod/template-reader.ts";
@@ -17,8 +17,8 @@ export function changesProtocol({ template: before, record }: WorkloadFacts, aft
   if (server === undefined) return true;
   // A configuration file can hide that the plain Redis speaks only TLS. Its adoption then waits for this annotation.
   const isAdopting = record.pods !== undefined;
-  if (hasTls(after) && isAdopting && allOptions(server) === undefined) return false;
-  const leavesWithTls = !after.optsIn && plainTlsOf(server, startText(server))?.port === before.settings.port;
+  if (hasTls(after) && isAdopting && !hasOnlyOptions(server)) return false;
+  const leavesWithTls = !after.optsIn && plainTlsOf(server)?.port === before.settings.port;
   return !leavesWithTls;
 }
 

@@ -37,7 +37,7 @@ function problemOf(facts: GroupFacts, { pod, address, redis, hasTls, mesh }: Out
   if (groupHasTls)
     return `requires a password. This group uses TLS, so redis-ha sends no password without encryption. ${ADVICE.dropPasswordForSync(serverOf(facts, pod)).text}`;
   const toGivePassword = ADVICE.giveRunningPassword(...waitingPod(facts)).text;
-  return `refuses the group's password, so ${ANNOTATION.auth} must name its own. ${toGivePassword}`;
+  return `refuses the group's password. If its user default is off, turn it on. Otherwise ${ANNOTATION.auth} must name its own password. ${toGivePassword}`;
 }
 
 /**

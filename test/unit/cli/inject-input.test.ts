@@ -212,6 +212,14 @@ describe("explain reads the other objects of the files", () => {
     { args: ["/conf/redis.conf"], env, volumeMounts: [{ name: "conf", mountPath: "/conf" }] },
     { volumes: [{ name: "conf", configMap: { name: "conf" } }] },
   );
+  const files = (data: object): string => object("ConfigMap", "conf", { data });
+  const mounting = (args: string[], annotations = {}): string =>
+    manifest(
+      annotations,
+      { args, volumeMounts: [{ name: "conf", mountPath: "/conf" }] },
+      { volumes: [{ name: "conf", configMap: { name: "conf" } }] },
+    );
+  const BY_ACL = mounting(["--aclfile", "/conf/users.acl"]);
   const [WORKS, WAITS] = ["verdict: it becomes a group", "verdict: accepted, but it then waits for you"];
 
   test.each<[says: string, verdict: string, documents: string[]]>([
@@ -225,6 +233,15 @@ describe("explain reads the other objects of the files", () => {
     ["the password in ConfigMap conf, key redis.conf", WORKS, [BY_FILE, login("other"), conf("requirepass hunter2")]],
     ["renames CONFIG", WAITS, [BY_FILE, conf('rename-command FLUSHALL ""\nrename-command CONFIG ""')]],
     ["redis-ha.io/port=7000", WAITS, [BY_FILE, conf("port 7000")]],
+    ["tls-port in /conf/redis.conf: the server speaks only TLS", WAITS, [BY_FILE, conf("port 0\ntls-port 6379")]],
+    ["bind in /conf/more.conf", WAITS, [BY_FILE, files({ "redis.conf": "include /conf/more.conf", "more.conf": "bind ::1" })]],
+    ["no password", WORKS, [mounting(["/conf/redis.conf", "--bind", "*"]), conf("bind 127.0.0.1\n# port 0")]],
+    ["protected-mode yes in", WAITS, [BY_FILE, conf("protected-mode yes")]],
+    ["the password in ConfigMap", WORKS, [BY_FILE, conf("protected-mode yes\r\nrequirepass hunter2")]],
+    ["not checked: /conf/redis.conf", WORKS, [BY_FILE, conf("include /conf/redis.conf")]],
+    ["the user default is off", WAITS, [BY_ACL, files({ "users.acl": "user default off >hunter2" })]],
+    ["the password in ConfigMap conf, key users.acl", WORKS, [BY_ACL, files({ "users.acl": "user default on >hunter2 +@all" })]],
+    ["not checked: /conf/users.acl", WORKS, [BY_ACL]],
     ["dir /tmp, which is on no volume", WORKS, [BY_FILE, conf("dir /tmp")]],
     ["not checked: Services, because the files have none", WORKS, [manifest({})]],
     ["Service jobs-master leads to the master", WORKS, [manifest({}), service("jobs-master"), alike("Job")]],
@@ -253,6 +270,53 @@ describe("explain reads the other objects of the files", () => {
       expect(out).not.toContain("hunter2");
     }
   });
+
+  test("and inject warns of the same settings", async () => {
+    const injected = (line: string) => run("inject", [mounting(["/conf/redis.conf"]), conf(line)], "--cluster", "jobs");
+    expect(await injected("bind 127.0.0.1")).toMatchObject({ code: EXIT.ok, err: expect.stringContaining("bind in /conf/") });
+    expect((await injected("bind *")).err).not.toContain("bind");
+  });
+});
+
+describe("a server with an unknown image and a second PVC", () => {
+  const names = ["data", "backups"];
+  const withClaims = (annotations: object): string =>
+    manifest(
+      annotations,
+      { name: "redis", image: "team/store:7", volumeMounts: names.map((name) => ({ name, mountPath: `/${name}` })) },
+      { volumes: names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })) },
+    );
+  const THREE = { ...JOBS, "redis-ha.io/replicas": "3" };
+
+  test.each([{}, THREE])("is told how to keep its data on volumes (%j)", async (annotations) => {
+    expect(await run("explain", [withClaims(annotations)])).toMatchObject({
+      code: EXIT.refused,
+      out: expect.stringMatching(/if the data is on volume "data".*redis-ha.io\/empty-dir=backups/),
+    });
+  });
+
+  test("is accepted then", async () => {
+    expect((await run("explain", [withClaims({ ...THREE, "redis-ha.io/empty-dir": "backups" })])).code).toBe(EXIT.ok);
+  });
+});
+
+test("a printed command has the namespace of the object, else of -n, else of the context", async () => {
+  const kubeconfig = join(folder, "kubeconfig");
+  const contexts = [{ name: "own", context: { cluster: "none", namespace: "team" } }];
+  const clusters = [{ name: "none", cluster: { server: "https://127.0.0.1:1" } }];
+  writeFileSync(kubeconfig, stringify({ "current-context": "own", contexts, clusters }));
+  const bare = manifest({}).replace("  namespace: shop\n", "");
+  const namespaceFor = async (text: string, ...flags: string[]) =>
+    /kubectl -n (\S+)/.exec((await run("explain", [text], ...flags)).out)?.[1];
+  vi.stubEnv("KUBECONFIG", kubeconfig);
+  expect([await namespaceFor(manifest({})), await namespaceFor(bare, "-n", "x"), await namespaceFor(bare)]).toEqual([
+    "shop",
+    "x",
+    "team",
+  ]);
+  writeFileSync(kubeconfig, "broken");
+  expect(await namespaceFor(bare)).toBe("default");
+  vi.unstubAllEnvs();
 });
 
 test.each([

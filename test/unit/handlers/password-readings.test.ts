@@ -83,3 +83,11 @@ test("a password that cannot be found never makes the group open, unless the ser
     await expect(choose(fields, running)).rejects.toMatchObject({ name: "UnknownPassword" });
   expect((await choose(fields, "")).password).toBe("");
 });
+
+test("no password is asked for if the user default is off", async () => {
+  const keys = { "files/users.acl": "user default off -@all\nuser shop on >of-shop +@all\n" };
+  await expect(choose({ args: ["--aclfile", "/conf/users.acl"] }, "no login works", undefined, keys)).rejects.toMatchObject({
+    message: expect.stringContaining("key users.acl, the user default is off"),
+    help: expect.stringContaining("user default on"),
+  });
+});

@@ -36,6 +36,20 @@ const ROWS: readonly (readonly [JsonObject, string, string | undefined])[] = [
   [{ ...args("--protected-mode yes --bind 0.0.0.0"), image: "redis:6.2" }, "none", undefined],
   [args("--protected-mode yes"), "generated", undefined],
   [args("--protected-mode no"), "none", undefined],
+  [args("--port 0 --tls-port 6379"), "none", "speaks only TLS"],
+  [args("--port 6379 --tls-port 6380"), "none", undefined],
+  [args("--cluster-enabled yes"), "none", "--cluster-enabled yes"],
+  [
+    { command: ["sh", "-c", 'if [ "$SHARDS" ]; then exec redis-server --cluster-enabled yes; fi; redis-server'] },
+    "none",
+    undefined,
+  ],
+  [args("--user default off --user shop on >word"), "none", "the user default is off"],
+  [args("--user default on nopass +@all --user shop off"), "none", undefined],
+  [{ args: ["--rename-command", "CONFIG", ""] }, "none", "renames CONFIG"],
+  [{ args: ["--rename-command", "FLUSHALL", ""] }, "none", undefined],
+  [args("--maxclients 31"), "none", "--maxclients"],
+  [args("--maxclients 32"), "none", undefined],
 ];
 
 test.for(ROWS)("a new group with %j and auth %s", ([server, auth, option]) => {
