@@ -160,7 +160,10 @@ export class Loops {
     const key = keyOf({ namespace, cluster });
     const entry = this.#entries.get(key);
     if (entry === undefined) this.#entries.set(key, this.#startLoop({ namespace, cluster }));
-    else entry.group.wake();
+    else {
+      this.#deleted.see(key, this.watches.indexes.podsOf(key), steadyNow());
+      entry.group.wake();
+    }
   }
 
   #startLoop(group: GroupId): Entry {

@@ -33,6 +33,8 @@ export interface Memory extends CausesMemory, CopiesMemory {
         /** absent: it had no complete append-only file that outlasts its container */
         readonly appendfsync?: string | undefined;
         readonly seenAt: number;
+        /** the most replicas that have had a link to it at one time */
+        readonly mostReplicas?: number;
         /** when the master before it was lost; absent: this process saw no master before it */
         readonly changeBeganAt?: number | undefined;
       }

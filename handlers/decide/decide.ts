@@ -29,6 +29,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       ableToChoose: ableToChooseNow(facts, memory),
     };
   const { restart } = memory;
+  const linked = redisUp(facts).filter(({ redis }) => redis.linkUp && sameAddress(redis.master, found.address)).length;
   const hasChanged = memory.master !== undefined && memory.master.uid !== found.member.pod.uid;
   return {
     ...memory,
@@ -52,6 +53,7 @@ function remember(facts: GroupFacts, found: FoundMaster, memory: Memory): Memory
       writesEndAt: writesEndOf(found.redis),
       appendfsync: found.member.pod.hasNoVolumes ? undefined : appendfsyncOf(found.redis),
       seenAt: facts.at,
+      mostReplicas: Math.max(linked, hasChanged ? 0 : (memory.master?.mostReplicas ?? 0)),
       changeBeganAt: hasChanged ? (memory.lostAt ?? facts.at) : memory.master?.changeBeganAt,
     },
   };

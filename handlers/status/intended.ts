@@ -12,17 +12,21 @@ import { listed } from "../../model/text/short.ts";
 import { STATUS } from "../../model/timing.ts";
 import { findMaster } from "../decide/find-master.ts";
 
-/** @param workloadsWant undefined: the group has pods, or its workloads are not read yet */
+/** @param workloadsWant undefined: the group has pods that stay, or its workloads are not read yet */
 export function intendedOf(facts: GroupFacts, plan: Plan | undefined, workloadsWant?: WorkloadsWant): Intended | undefined {
   // The pods of a lost node are no longer members, and nobody has asked for that.
   const hasLostPods = (facts.lost?.length ?? 0) > 0;
   const pods = facts.members.filter(({ pod }) => !pod.ended && !pod.orphan);
   if (pods.length === 0) return hasLostPods ? undefined : withoutPods(facts, workloadsWant);
   const isStalled = plan?.notices.some(({ reason }) => reason === REASON.Stalled) === true;
-  if (pods.every(({ pod }) => pod.terminating)) return hasLostPods || isStalled ? undefined : ending(facts, pods);
+  if (pods.every(({ pod }) => pod.terminating)) {
+    if (hasLostPods || isStalled) return undefined;
+    const areReplaced = workloadsWant === "pods" && facts.leaving === undefined;
+    return areReplaced ? adopting(facts, plan, isStalled) : ending(facts, pods);
+  }
   const hasSuccessor = facts.leaving !== undefined && facts.outsiders.some(({ terminating }) => !terminating);
   if (hasSuccessor && !isStalled && findMaster(facts).kind === "confirmed") return ending(facts, pods);
-  if (findMaster(facts).kind === "confirmed") return isStalled ? undefined : growing(facts);
+  if (findMaster(facts).kind === "confirmed") return isStalled ? undefined : growing(facts, plan);
   return adopting(facts, plan, isStalled);
 }
 
@@ -95,7 +99,7 @@ function copyStep(replica: RedisUp | undefined): string {
 }
 
 /** After the hand-over, the other pods start and copy the data. */
-function growing(facts: GroupFacts): Intended | undefined {
+function growing(facts: GroupFacts, plan: Plan | undefined): Intended | undefined {
   const record = facts.masterService?.record;
   if (record?.reason !== REASON.Adopted) return undefined;
   const all = redisMembers(facts).filter(({ pod }) => !pod.terminating && !pod.orphan);
@@ -103,7 +107,9 @@ function growing(facts: GroupFacts): Intended | undefined {
   const isFirstStart = ({ pod, redis }: MemberFact): boolean =>
     pod.inSync !== true && pod.restarts === 0 && (redis?.state === "up" || redis?.last === undefined);
   const isRecent = facts.wallTime - Date.parse(record.since) < STATUS.adoptionGrowthMs;
-  if (!isRecent || missing.length === 0 || !missing.every(isFirstStart)) return undefined;
+  // The pods that start in a group that was whole once replace others.
+  const wasWhole = 1 + (plan?.memory.master?.mostReplicas ?? 0) >= Math.min(all.length, facts.settings.replicas ?? all.length);
+  if (!isRecent || wasWhole || missing.length === 0 || !missing.every(isFirstStart)) return undefined;
   const progress = `pod ${record.pod} has taken over, and ${all.length - missing.length} of ${all.length} pods have the data`;
   return { condition: "adopting", progress };
 }

@@ -1,6 +1,6 @@
 /**
  * Finds deleted groups, so that the metrics and the commands `status` and `doctor` no longer show them. For a group
- * without pods, also finds out whether its workloads want that.
+ * whose pods are all gone or ending, also finds out whether its workloads want that.
  */
 
 import type { Kube } from "../../../kube/client.ts";
@@ -27,7 +27,7 @@ interface Known {
   emptySince: number | undefined;
   askedAt: number;
   workloadGone: boolean;
-  want?: WorkloadsWant;
+  want?: WorkloadsWant | undefined;
 }
 
 export class DeletedGroups {
@@ -44,24 +44,39 @@ export class DeletedGroups {
    * @param pods the pods of the group
    */
   checkAndForget(group: string, pods: readonly Pod[], hasService: boolean, now: number): boolean {
-    if (pods.length > 0) {
-      this.#known.set(group, { owners: ownersOf(pods), emptySince: undefined, askedAt: 0, workloadGone: false });
-      return false;
-    }
-    const known = this.#known.get(group) ?? { owners: undefined, emptySince: now, askedAt: 0, workloadGone: false };
+    const known = this.see(group, pods, now);
+    if (pods.length > 0) return false;
     known.emptySince ??= now;
-    this.#known.set(group, known);
-    if (hasService && now - known.askedAt >= ASK_MS) {
-      known.askedAt = now;
-      this.#ask(group, known).catch(() => undefined);
-    }
     const deleted = !hasService || known.workloadGone;
     const over = (deleted || known.want !== "pods") && now - known.emptySince >= (deleted ? FORGET_MS.deleted : FORGET_MS.empty);
     if (over) this.#known.delete(group);
     return over;
   }
 
-  /** undefined: the group has pods, or its workloads are not read yet */
+  /** Call this at each change of a pod, so that the workloads are read as soon as the last pod ends. */
+  see(group: string, pods: readonly Pod[], now: number): Known {
+    const hasStayingPod = pods.some(({ metadata }) => metadata?.deletionTimestamp === undefined);
+    const known: Known = (!hasStayingPod && this.#known.get(group)) || {
+      owners: undefined,
+      emptySince: undefined,
+      askedAt: 0,
+      workloadGone: false,
+    };
+    this.#known.set(group, known);
+    if (pods.length > 0) known.owners = ownersOf(pods);
+    if (!hasStayingPod && known.owners !== undefined && now - known.askedAt >= ASK_MS) {
+      known.askedAt = now;
+      // Until the answer comes, nothing shows that the end is intended.
+      const { want } = known;
+      known.want ??= "pods";
+      this.#ask(group, known, known.owners).catch(() => {
+        known.want = want;
+      });
+    }
+    return known;
+  }
+
+  /** undefined: the group has pods that stay, or its workloads are not read yet */
   workloadsWant(group: string): WorkloadsWant | undefined {
     return this.#known.get(group)?.want;
   }
@@ -72,12 +87,11 @@ export class DeletedGroups {
   }
 
   /** Reads the workloads of the last pods. A ReplicaSet still exists if its Deployment is only scaled to 0. */
-  async #ask(group: string, known: Known): Promise<void> {
-    if (known.owners === undefined) return;
+  async #ask(group: string, known: Known, owners: readonly WorkloadName[]): Promise<void> {
     const [namespace = "", cluster = ""] = group.split("/");
     const wants: WorkloadsWant[] = [];
     // One at a time, because a tenant's workload can be a megabyte in size.
-    for (const owner of known.owners) {
+    for (const owner of owners) {
       const workload = await this.#workloadOf(namespace, owner);
       if (workload !== undefined) wants.push(wantOf(workload, cluster));
     }

@@ -87,3 +87,19 @@ test.each([
     }
   },
 );
+
+test("the workload is read once, as soon as the last pod begins to end", async () => {
+  const get = vi.fn().mockResolvedValue({ spec: { replicas: 0, template: ANNOTATED } });
+  const groups = new DeletedGroups({ get });
+  const staying = podOf("StatefulSet");
+  const ending = { metadata: { ...staying.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } } as Pod;
+  groups.see(CACHE, [staying, ending], 1_000_000);
+  expect([get.mock.calls.length, groups.workloadsWant(CACHE)]).toEqual([0, undefined]);
+  groups.see(CACHE, [ending, ending], 1_000_001);
+  expect(groups.workloadsWant(CACHE)).toBe("pods");
+  await answered();
+  groups.see(CACHE, [ending], 1_000_002);
+  expect([get.mock.calls.length, groups.workloadsWant(CACHE)]).toEqual([1, "nothing"]);
+  groups.see(CACHE, [staying], 1_000_003);
+  expect(groups.workloadsWant(CACHE)).toBeUndefined();
+});
