@@ -44,6 +44,7 @@ export function memberStatus(member: MemberFact, facts: GroupFacts, found: Found
     terminating: pod.terminating,
     orphan: pod.orphan,
     ended: pod.ended,
+    ...(pod.started ? {} : { isUnstarted: true }),
     nodeGoing: pod.nodeGoing,
     ...(pod.volume === undefined ? {} : { volume: pod.volume }),
     ...(pod.inSync === undefined ? {} : { inSync: pod.inSync }),

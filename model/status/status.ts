@@ -272,6 +272,8 @@ const MEMBER = fields({
   orphan: FLAG,
   /** its processes have ended and will not restart */
   ended: FLAG,
+  /** neither its Redis nor its sentinel has run yet */
+  isUnstarted: v.optional(FLAG),
   /** its node is cordoned or deleted */
   nodeGoing: FLAG,
   volume: v.optional(NAME),

@@ -4,6 +4,7 @@
  */
 import { type Connection, isLive } from "../content/stale-banner.ts";
 import { type GroupMessage, MESSAGE, type NewsItem, type Overview, type Tick } from "../wire.ts";
+import { takeSlot } from "./tab-slot.ts";
 
 export interface Heard {
   overview(message: Overview): void;
@@ -16,12 +17,15 @@ export interface Heard {
 
 const RETRY_MS = 1500;
 const FIRST_MESSAGE_MS = 15_000;
+/** How often a page that another pod than the leader serves connects anew. `redis-ha dashboard` then chooses the leader. */
+const FIND_LEADER_MS = 5000;
 
 export class Stream {
   readonly #heard: Heard;
   #source: EventSource | undefined;
   #group: string | undefined;
   #state: Connection = { state: "connecting", heardAt: undefined };
+  #slot: "none" | "asked" | "held" = "none";
   #openedAt = 0;
   #retry: number | undefined;
 
@@ -39,18 +43,42 @@ export class Stream {
    */
   open(group: string | undefined): void {
     this.#group = group;
+    this.resume();
     this.#connect();
   }
 
-  /** Reconnects if the stream has become silent. Call it regularly. */
-  check(): void {
+  /** Takes a slot and connects, unless this tab has one. */
+  resume(): void {
+    if (this.#slot !== "none") return;
+    this.#slot = "asked";
+    const hold = (): void => {
+      this.#slot = "held";
+      this.#state = { ...this.#state, state: "connecting" };
+      this.#connect();
+    };
+    // A browser that refuses locks gets no limit.
+    takeSlot(() => this.#pause()).then(hold, hold);
+  }
+
+  /** Reconnects if the stream has become silent, or does not come from the leader. Call it regularly. */
+  check(hasOtherLeader: boolean): void {
     // The first message may need longer, for example through a port-forward.
     const waitMs = this.#state.state === "open" ? RETRY_MS * 2 : FIRST_MESSAGE_MS;
-    if (isLive(this.#state, Date.now()) || Date.now() - this.#openedAt < waitMs) return;
-    this.#connect();
+    const openMs = Date.now() - this.#openedAt;
+    const isCurrent = this.#state.heardAt !== undefined && this.#state.heardAt >= this.#openedAt;
+    const seeksLeader = hasOtherLeader && isCurrent && openMs >= FIND_LEADER_MS;
+    if (isLive(this.#state, Date.now()) ? seeksLeader : openMs >= waitMs) this.#connect();
+  }
+
+  #pause(): void {
+    this.#slot = "none";
+    this.#source?.close();
+    this.#state = { ...this.#state, state: "paused" };
+    this.#heard.changed();
   }
 
   #connect(): void {
+    if (this.#slot !== "held") return;
     clearTimeout(this.#retry);
     this.#source?.close();
     this.#openedAt = Date.now();

@@ -4,7 +4,7 @@
  */
 
 import { pictureOf } from "../content/picture.ts";
-import { type Banner, bannerOf, isLive, replicaText, staleBanner } from "../content/stale-banner.ts";
+import { type Banner, bannerOf, hasOtherLeader, isLive, replicaText, staleBanner } from "../content/stale-banner.ts";
 import { verdictOf } from "../content/verdict.ts";
 import { wordOf } from "../content/words.ts";
 import { type GroupDetail, NEWS_KEPT, type NewsItem, type Overview } from "../wire.ts";
@@ -94,7 +94,7 @@ function drawNow(): void {
   const shown = group && aged(group);
   if (wanted !== undefined) render(main, groupView(wanted, shown, serverNow, live));
   else if (overview === undefined) render(main, waiting());
-  else render(main, overviewView({ ...overview, groups: overview.groups.map(aged) }, serverNow, search));
+  else render(main, overviewView(overview, serverNow, search, aged));
   // A row that has moved has lost the focus.
   if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus({ preventScroll: true });
   moveArrows(main);
@@ -186,6 +186,10 @@ addEventListener("resize", draw);
 // Draw immediately when the tab is hidden or shown. `draw` may be waiting for an animation frame, and hidden tabs get
 // none.
 document.addEventListener("visibilitychange", drawNow);
+for (const name of ["visibilitychange", "pointerdown", "keydown"])
+  document.addEventListener(name, () => {
+    if (!document.hidden) stream.resume();
+  });
 byId("skip").addEventListener("click", (event) => {
   // Do not follow the link: it would replace the URL fragment, which names the selected group.
   event.preventDefault();
@@ -194,7 +198,7 @@ byId("skip").addEventListener("click", (event) => {
 copyOnClick(document);
 startTheme(byId("theme"));
 setInterval(() => {
-  stream.check();
+  stream.check(hasOtherLeader(overview?.replica));
   draw();
 }, 1000);
 navigate();

@@ -1,7 +1,7 @@
 /** The list of all groups, the worst state first. */
 
 import { workText } from "../../../model/servers/work.ts";
-import { byUrgency } from "../../../model/status/verdict.ts";
+import { byUrgency, verdictOf } from "../../../model/status/verdict.ts";
 import { plural } from "../../../model/text/plural.ts";
 import { bytes, duration } from "../content/format.ts";
 import { asJudged, spaced, wordOf } from "../content/words.ts";
@@ -18,8 +18,16 @@ const SEARCH_FROM = 6;
 /** The list shows at most this many groups, because it is drawn again every second. */
 const MAX_ROWS = 100;
 
-/** @param search words that must all be in the namespace, the name or the state of a group */
-export function overviewView({ groups, replica }: Overview, now: number, search: string): Piece[] {
+/**
+ * @param search words that must all be in the namespace, the name, the state or the Warnings of a group
+ * @param aged marks a row as stale if the connection is lost. The rows then keep their last order
+ */
+export function overviewView(
+  { groups, replica }: Overview,
+  now: number,
+  search: string,
+  aged: (row: GroupRow) => GroupRow,
+): Piece[] {
   if (groups.length === 0) {
     return [
       h("h1", { tabindex: -1, id: "title" }, "Groups"),
@@ -32,7 +40,7 @@ export function overviewView({ groups, replica }: Overview, now: number, search:
       ),
     ];
   }
-  const all = byUrgency(groups.map((row) => ({ ...asJudged(row), row }))).map(({ row }) => row);
+  const all = byUrgency(groups.map((row) => ({ ...asJudged(row), row }))).map(({ row }) => aged(row));
   const sorted = all.filter((row) => matches(row, search));
   return [
     h("h1", { tabindex: -1, id: "title" }, "Groups"),
@@ -47,7 +55,8 @@ export function overviewView({ groups, replica }: Overview, now: number, search:
 }
 
 function matches(row: GroupRow, search: string): boolean {
-  const text = `${row.namespace}/${row.cluster} ${wordOf(row).word}`.toLowerCase();
+  const warnings = (row.warnings ?? []).flatMap((reason) => [reason, spaced(reason)]);
+  const text = [`${row.namespace}/${row.cluster}`, wordOf(row).word, ...warnings].join(" ").toLowerCase();
   return search
     .toLowerCase()
     .split(/\s+/)
@@ -64,7 +73,7 @@ function searchView(search: string, found: number): Piece {
       type: "search",
       value: search,
       "aria-label": "Search groups",
-      placeholder: "Name, namespace or state",
+      placeholder: "Name, namespace, state or warning",
     }),
     h("span", { class: "quiet", role: "status" }, count, found > MAX_ROWS && `The list shows the first ${MAX_ROWS}.`),
   );
@@ -77,7 +86,7 @@ function summary(groups: readonly GroupRow[]): string {
 
 function rowView(row: GroupRow, now: number): Piece {
   const word = wordOf(row);
-  const { redis, sentinels } = row;
+  const { redis, sentinels, master = row.unreached?.pod } = row;
   return h(
     "li",
     { key: `${row.namespace}/${row.cluster}`, class: row.staleSince === undefined ? undefined : "stale" },
@@ -90,7 +99,7 @@ function rowView(row: GroupRow, now: number): Piece {
         "span",
         { class: "group-master" },
         h("span", { class: "label" }, "Master"),
-        row.master === undefined ? h("span", { class: "quiet" }, "none") : podName(row.master),
+        master === undefined ? h("span", { class: "quiet" }, "none") : podName(master),
         row.since === undefined ? undefined : h("span", { class: "quiet" }, lasting(Date.parse(row.since), now)),
       ),
       countView("Redis", redis),
@@ -109,9 +118,9 @@ function rowView(row: GroupRow, now: number): Piece {
 /** A second line for what the state's word does not say: why writes fail, how far a change is, or the Warnings. */
 function remarkView(row: GroupRow): Piece | undefined {
   const { intended, work = [], warnings = [], staleSince } = row;
-  if (staleSince !== undefined) return undefined;
-  const { tone, answer } = wordOf(row);
+  const { word, tone, answer } = verdictOf(row);
   const remarks = [
+    ...(staleSince === undefined ? [] : [`last state: ${word}`]),
     ...(tone === "ok" || answer === "" ? [] : [answer]),
     ...(intended === undefined ? [] : [intended.progress]),
     ...work.map((one) => workText(one, duration)),

@@ -70,9 +70,9 @@ function cardView(card: Card): Piece {
       "div",
       { class: "pod-head" },
       h("span", { class: "role" }, card.role === "down" ? glyph("cross", card.tone) : undefined, card.roleText),
-      podName(card.pod),
-      card.badges.map((text) => h("span", { class: "tag", key: text }, text)),
+      card.badges.map((text) => h("span", { class: "tag", key: text, title: text }, text)),
     ),
+    podName(card.pod),
     card.facts.length === 0 && card.lag === undefined
       ? undefined
       : h(

@@ -71,13 +71,14 @@ const messageView = (message: string, namespace: string): Piece[] =>
   );
 
 /** The card "What to do", with the group's notes and advice. Shows "Nothing." if there are none. */
-export function todoView({ state, advice, notes }: Verdict, namespace: string): Piece {
+export function todoView({ state, advice, notes, isStale }: Verdict, namespace: string): Piece {
   const calm = advice.length === 0 && notes.length === 0;
   return h(
     "section",
     { class: `card todo ${calm ? "calm" : state.tone}`, "aria-labelledby": "todo" },
     h("h2", { id: "todo" }, "What to do"),
-    calm ? h("p", { class: "nothing" }, glyph("check", "ok"), "Nothing.") : undefined,
+    calm &&
+      h("p", { class: "nothing" }, isStale ? [glyph("question", "mute"), "Not known."] : [glyph("check", "ok"), "Nothing."]),
     notes.map(({ reason, message, level }) =>
       h(
         "p",

@@ -7,7 +7,7 @@ import { LABEL } from "../../../model/names.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { refusalOf } from "../../../model/status/writes.ts";
 import type { GroupDetail } from "../wire.ts";
-import { grouped, sentence } from "./format.ts";
+import { grouped, keysText, sentence } from "./format.ts";
 
 export interface Command {
   /** what it does */
@@ -80,7 +80,7 @@ const choices = ({ namespace, service, candidates }: GroupDetail): Advice => ({
   text: "Or choose with kubectl, which does not ask. Data that the chosen pod does not have is lost.",
   commands: candidates.map(({ pod, keys, offset }) => {
     const { text, isRisky = false } = ADVICE.chooseMaster(namespace, service.name, pod);
-    return { label: `Choose ${pod}: ${grouped(keys)} keys, offset ${grouped(offset)}`, text, risky: isRisky };
+    return { label: `Choose ${pod}: ${keysText(keys)}, offset ${grouped(offset)}`, text, risky: isRisky };
   }),
 });
 
@@ -104,6 +104,8 @@ function adviceForPods(group: GroupDetail): Advice[] {
         },
       ];
     }
+    // Such a pod has no log yet.
+    if (member.isUnstarted) return [{ text: `${pod} has not started yet.`, commands: [describe(group, pod)] }];
     if (redis !== undefined && redis.state !== "up") {
       const why = member.terminating ? "is terminating" : "does not answer";
       return [{ text: `${pod} ${why}. Kubernetes usually replaces it.`, commands: [describe(group, pod), logs(group, pod)] }];

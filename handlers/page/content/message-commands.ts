@@ -18,6 +18,7 @@ const WORKLOAD = `(?:deployment|statefulset)[ /]${NAME}`;
 
 /** What follows `kubectl -n NAMESPACE`. */
 const HARMLESS = [
+  "get pods",
   `describe pod ${NAME}`,
   `logs ${NAME}(?: -c ${NAME})?(?: --previous| --all-containers)?`,
   `get service ${NAME} -o yaml --show-managed-fields`,
@@ -36,9 +37,11 @@ const END = String.raw`(?=$|[.,;)](?: |$)| \()`;
 export function messageParts(message: string, namespace: string): MessagePart[] {
   if (!/^[a-z\d-]+$/.test(namespace)) return [{ text: message }];
   const own = `kubectl -n ${namespace} (?:${HARMLESS.join("|")}|(?<changing>${CHANGING.join("|")}))`;
+  const group = `${namespace}/${NAME}`;
+  const preview = `redis-ha (?:status ${group}|promote ${group} ${NAME} --dry-run)`;
   const parts: MessagePart[] = [];
   let from = 0;
-  for (const { 0: text, index, groups } of message.matchAll(new RegExp(`\\b(?:${own}|${OF_REDIS_HA})${END}`, "g"))) {
+  for (const { 0: text, index, groups } of message.matchAll(new RegExp(`\\b(?:${own}|${preview}|${OF_REDIS_HA})${END}`, "g"))) {
     const risky = /^(delete|annotate)/.test(groups?.changing ?? "");
     parts.push({ text: message.slice(from, index) }, { text, command: { risky } });
     from = index + text.length;

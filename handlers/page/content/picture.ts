@@ -4,7 +4,7 @@
  */
 import type { MemberStatus, RedisStatus } from "../../../model/status/status.ts";
 import type { GroupDetail } from "../wire.ts";
-import { bytes, duration, grouped } from "./format.ts";
+import { bytes, duration, grouped, keysText } from "./format.ts";
 import { downWord, type Tone } from "./words.ts";
 
 export interface Card {
@@ -54,7 +54,7 @@ export interface Picture {
 }
 
 /** Card sizes in px, the same as in the style sheet. `low` is the height for a pod that runs only a sentinel. */
-export const CARD = { height: 110, low: 84, gap: 14 } as const;
+export const CARD = { height: 132, low: 106, gap: 14 } as const;
 const REACH = { first: 18, each: 8, most: 38 } as const;
 
 /** Lays out the Redis pods first, then the pods that run only a sentinel. A failover does not change the order. */
@@ -115,6 +115,8 @@ type RolePart = Pick<Card, "role" | "roleText" | "tone" | "facts"> & { readonly 
 
 function roleOf({ pod }: MemberStatus, group: GroupDetail, redis: MemberStatus["redis"]): RolePart {
   if (redis === undefined) return { role: "sentinel", roleText: "Sentinel", tone: "mute", facts: [] };
+  if (pod === group.passing?.lateMaster)
+    return { role: "master", roleText: "Master", tone: "warn", facts: ["its answer is late"] };
   if (redis.state !== "up") {
     return {
       role: "down",
@@ -123,7 +125,7 @@ function roleOf({ pod }: MemberStatus, group: GroupDetail, redis: MemberStatus["
       facts: [downWord(redis.state)],
     };
   }
-  const held = [`${grouped(redis.keys)} ${redis.keys === 1 ? "key" : "keys"}`, `offset ${grouped(redis.offset)}`];
+  const held = [keysText(redis.keys), `offset ${grouped(redis.offset)}`];
   if (redis.loading) return { role: "waiting", roleText: "Loading", tone: "warn", facts: ["reads its data from disk"] };
   if (redis.role === "master") {
     return pod === group.master

@@ -4,11 +4,12 @@
  */
 import type { GroupRow, ServingPod } from "../wire.ts";
 import { TICK_MS } from "../wire.ts";
-import { clock } from "./format.ts";
+import { absolute } from "./format.ts";
 
 /** The state of the event stream in the browser. Times are in ms by the browser's clock. */
 export interface Connection {
-  readonly state: "connecting" | "open" | "full";
+  /** "paused": another tab has taken its slot (browser/tab-slot.ts) */
+  readonly state: "connecting" | "open" | "full" | "paused";
   /** time of the last message; undefined: none yet */
   readonly heardAt: number | undefined;
 }
@@ -27,6 +28,9 @@ export interface Banner {
 export const isLive = ({ state, heardAt }: Connection, now: number): boolean =>
   state === "open" && heardAt !== undefined && now - heardAt < SILENT_MS;
 
+export const hasOtherLeader = (replica: ServingPod | undefined): boolean =>
+  replica?.leads === false && replica.leader !== undefined && replica.leader !== replica.pod;
+
 /**
  * The warning at the top of the page; undefined if the page is up to date. The text contains no relative time such as
  * "5 s ago", because screen readers would announce every update.
@@ -36,18 +40,25 @@ export function bannerOf(connection: Connection, replica: ServingPod | undefined
   if (connection.state === "full") {
     return { tone: "warn", text: "Too many browsers are connected to this pod of redis-ha. Trying again." };
   }
+  if (connection.state === "paused")
+    return { tone: "warn", text: "This page is paused, because other tabs use the browser's connections. Click it to go on." };
   if (heardAt === undefined) {
     return connection.state === "open" ? undefined : { tone: "warn", text: "Connecting to redis-ha…" };
   }
   if (!isLive(connection, now)) {
     return {
       tone: "bad",
-      text: `No answer from redis-ha since ${clock(heardAt)}. The page shows the state of that time. Trying again.`,
+      text: `No answer from redis-ha since ${absolute(heardAt)}. The page shows the state of that time. Trying again.`,
     };
   }
   if (replica !== undefined && !replica.handlers) {
     return { tone: "warn", text: `${replica.pod} runs no handlers, or they are still starting, so it shows no groups.` };
   }
+  if (hasOtherLeader(replica))
+    return {
+      tone: "warn",
+      text: `Events are missing here, because ${replica?.leader} leads. redis-ha dashboard follows the leader.`,
+    };
   return undefined;
 }
 
@@ -56,7 +67,7 @@ export function staleBanner({ staleSince }: GroupRow): Banner | undefined {
   if (staleSince === undefined) return undefined;
   return {
     tone: "bad",
-    text: `This pod of redis-ha has not read the group since ${clock(staleSince)}. The page shows the state of that time.`,
+    text: `This pod of redis-ha has not read the group since ${absolute(staleSince)}. The page shows the state of that time.`,
   };
 }
 

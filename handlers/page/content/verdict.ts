@@ -9,7 +9,7 @@ import { verdictOf as verdictOfGroup } from "../../../model/status/verdict.ts";
 import { REASON_OF } from "../../../model/workloads/survival.ts";
 import type { GroupDetail } from "../wire.ts";
 import { type Advice, adviceFor } from "./advice.ts";
-import { clock, duration, sentence } from "./format.ts";
+import { absolute, duration, sentence } from "./format.ts";
 import { type Loss, lossOf } from "./loss.ts";
 import { because, downWord, type StateWord, wordOf } from "./words.ts";
 
@@ -31,6 +31,8 @@ export interface Verdict {
   readonly why: { readonly text: string; readonly cause: string | undefined; readonly reason: string } | undefined;
   readonly loss: Loss | undefined;
   readonly advice: readonly Advice[];
+  /** all of this is from an earlier time */
+  readonly isStale: boolean;
   /** current notes, the worst first */
   readonly notes: readonly Note[];
 }
@@ -44,7 +46,8 @@ export function verdictOf(group: GroupDetail): Verdict {
   const own = group.notes.filter((note) => !isExpected(note));
   const notes = [...own, ...risks].sort((a, b) => RANK[a.level] - RANK[b.level]);
   const work = (group.work ?? []).map((one) => ({ text: sentence(workText(one, duration)), percent: one.percent }));
-  const common = { work, state: wordOf(group), headline: headlineOf(group), advice: adviceFor(group), notes };
+  const isStale = group.staleSince !== undefined;
+  const common = { work, state: wordOf(group), headline: headlineOf(group), advice: adviceFor(group), notes, isStale };
   return group.master === undefined
     ? { ...common, ...withoutMaster(group, notes) }
     : { ...common, ...withMaster(group, group.master) };
@@ -73,8 +76,9 @@ function withoutMaster(group: GroupDetail, notes: readonly Note[]): Answers {
     return { master: group.unreached.pod, lastMaster: undefined, since: undefined, why: undefined, loss: undefined };
   if (group.intended !== undefined)
     return { master: undefined, lastMaster: record?.pod, since: undefined, why: undefined, loss: undefined };
-  const [first] = notes;
   const lastMasterState = stateOfLastMaster(group);
+  // The notes say why a group halts or waits. During a failover they may be about anything.
+  const [first] = state === "masterless" && lastMasterState !== undefined ? [] : notes;
   return {
     master: undefined,
     lastMaster: record?.pod,
@@ -107,7 +111,7 @@ const RANK = { halted: 0, warning: 1, info: 2 } as const;
 
 function headlineOf(group: GroupDetail): string {
   const { staleSince, intended, passing } = group;
-  if (staleSince !== undefined) return `The state at ${clock(staleSince)} was: ${verdictOfGroup(group).word}.`;
+  if (staleSince !== undefined) return `The state at ${absolute(staleSince)} was: ${verdictOfGroup(group).word}.`;
   const parts = [wordOf(group).answer, intended?.progress, passing?.lateMaster && `it waits for ${passing.waitsFor}`];
   return parts.flatMap((part) => (part ? [sentence(part)] : [])).join(" ");
 }

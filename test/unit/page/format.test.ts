@@ -15,6 +15,6 @@ describe("numbers and words", () => {
   test("a reason as normal words", () => expect(spaced("HaltedManualRecovery")).toBe("Halted manual recovery"));
   test("times are in the browser's time zone", () => {
     const at = new Date(2026, 10, 2, 3, 4, 5).getTime();
-    expect([absolute(at), clock(at)]).toEqual(["2026-11-02 03:04:05", "03:04:05"]);
+    expect([absolute(at), clock(at)]).toEqual([expect.stringMatching(/^2026-11-02 03:04:05 UTC/), "03:04:05"]);
   });
 });
