@@ -14,6 +14,7 @@ import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import { at, type JsonObject } from "../../webhook/json.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { contextNamespace } from "../find-cluster.ts";
 import { kindNamedIn, resolveGroup } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
@@ -93,7 +94,7 @@ async function* explanationsOf(
   files: readonly Source[],
   flags: Flags,
 ): AsyncGenerator<Explanation> {
-  const context = await offlineContext(flags);
+  const context = offlineContext(flags.namespace || (await contextNamespace(flags)), flags);
   const inFiles = indexObjects(files);
   for (const source of sources) {
     if (typeof source === "string")

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/pod/pod.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
-import { type ClusterChoice, contextNamespace } from "../find-cluster.ts";
+import { contextNamespace } from "../find-cluster.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { lacksPods, readSource, type Source } from "./documents.ts";
@@ -20,8 +20,7 @@ interface Flags extends InjectFlags {
 const collect = (value: string, before: string[]): string[] => [...before, value];
 
 /** The context of an injection without a cluster: the flags replace the configuration of an installed webhook. */
-export async function offlineContext(flags: InjectFlags & ClusterChoice & { namespace?: string }): Promise<InjectContext> {
-  const namespace = flags.namespace || (await contextNamespace(flags));
+export function offlineContext(namespace: string, flags: InjectFlags): InjectContext {
   return { namespace, config: injectConfig(VERSION, flags), random: Math.random, now: Date.now };
 }
 
@@ -36,7 +35,7 @@ export function injectCommand(): Command {
   return command.action((files: string[], flags: Flags) =>
     runCommand(async () => {
       const annotations = annotationsOf(flags.cluster, flags.set);
-      const context = await offlineContext(flags);
+      const context = offlineContext(flags.namespace || (await contextNamespace({})), flags);
       const sources = await Promise.all(files.map(readSource));
       const options = { annotations, full: flags.full === true, inFiles: indexObjects(sources) };
       const whyNot = (source: Source): string => lacksPods(source) ?? NO_SERVER;
