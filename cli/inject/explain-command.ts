@@ -14,6 +14,7 @@ import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import { at, type JsonObject } from "../../webhook/json.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { contextNamespace } from "../find-cluster.ts";
 import { kindNamedIn, resolveGroup } from "../group-argument.ts";
 import { onCluster, type Target, type TargetFlags, withTarget } from "../target.ts";
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
@@ -93,8 +94,8 @@ async function* explanationsOf(
   files: readonly Source[],
   flags: Flags,
 ): AsyncGenerator<Explanation> {
-  const context = offlineContext(flags.namespace ?? "default", flags);
-  const inFiles = indexObjects(files.flatMap(({ items }) => items.map(({ object }) => object)));
+  const context = offlineContext(flags.namespace || (await contextNamespace(flags)), flags);
+  const inFiles = indexObjects(files);
   for (const source of sources) {
     if (typeof source === "string")
       yield await onCluster(flags, async (target) => explainPod(await progress(`reading ${source}`, findPod(target, source))));

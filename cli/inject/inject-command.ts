@@ -3,16 +3,18 @@ import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/pod/pod.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
+import { contextNamespace } from "../find-cluster.ts";
 import { harmless } from "../terminal.ts";
 import { VERSION } from "../version.ts";
 import { lacksPods, readSource, type Source } from "./documents.ts";
+import { indexObjects } from "./in-files.ts";
 import { annotationsOf, injectText, isMeant, NO_SERVER, type Rewritten, uninjectText } from "./rewrite.ts";
 
 interface Flags extends InjectFlags {
   cluster?: string;
   set: string[];
   full?: boolean;
-  namespace: string;
+  namespace?: string;
 }
 
 const collect = (value: string, before: string[]): string[] => [...before, value];
@@ -28,14 +30,14 @@ export function injectCommand(): Command {
     .option("--cluster <name>", "the group's name: written into the pod template")
     .option("--set <key=value>", "another setting, as down-after=5s; may be repeated", collect, [])
     .option("--full", "also add what the webhook adds to each pod (for reviews and policy checks)")
-    .option("-n, --namespace <name>", "namespace of the pods", "default");
+    .option("-n, --namespace <name>", "namespace of objects that name none (default: that of the context)");
   for (const option of injectOptions()) command.addOption(option);
   return command.action((files: string[], flags: Flags) =>
     runCommand(async () => {
       const annotations = annotationsOf(flags.cluster, flags.set);
-      const context = offlineContext(flags.namespace, flags);
+      const context = offlineContext(flags.namespace || (await contextNamespace({})), flags);
       const sources = await Promise.all(files.map(readSource));
-      const options = { annotations, full: flags.full === true };
+      const options = { annotations, full: flags.full === true, inFiles: indexObjects(sources) };
       const whyNot = (source: Source): string => lacksPods(source) ?? NO_SERVER;
       if (Object.keys(annotations).length > 0 && !sources.some(({ items }) => items.some((item) => isMeant(item, options))))
         throw new Problem(`there is nothing to annotate: ${[...new Set(sources.map(whyNot))].join("; ")}`);
