@@ -115,6 +115,12 @@ check_replies() {
   login=${login%%ANONYMOUS*}
   advice="user default on #SHA256 ~* &* +@all"
   hash="SHA256 is the output of: kubectl -n ${HA_GROUP%%.*} get secret ${REDIS_HA_CLUSTER:-${HA_GROUP#*.}}-redis-ha -o jsonpath='{.data.password}' | base64 -d | sha256sum (if the annotation redis-ha.io/auth names another Secret and key, use those)"
+  # Such a user fails both logins, whatever its password is.
+  case $answer in
+  *'user default off'*)
+    die "refused: $where turns the user 'default' off, but Sentinel, the replicas and redis-ha log in as this user. Give the group a password, if it has none, and change the line to: $advice -- $hash"
+    ;;
+  esac
   case ${HA_OPEN_USER_LINE:+optional }${REDIS_HA_PASSWORD:+password}:$anonymous in
   optional*:*OK*) ;;
   optional*)
@@ -131,7 +137,7 @@ check_replies() {
   case $login in
   *OK*) ;;
   *)
-    die "refused: $where has a user 'default' that is off or does not accept the group's password, by which Sentinel, the replicas and redis-ha log in. To keep the clients' password, put it into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY. The other way locks out its clients. Change the line to: $advice -- $hash"
+    die "refused: $where has a user 'default' that does not accept the group's password, by which Sentinel, the replicas and redis-ha log in. To keep the clients' password, put it into a Secret and set the annotation redis-ha.io/auth to secret:NAME/KEY. The other way locks out its clients. Change the line to: $advice -- $hash"
     ;;
   esac
   lacking=$(printf '%s\n' "$answer" | sed -nE "s/.*no permissions to run the '([^']*)' command.*/+\1/p; s/.*no permissions to access the '([^']*)' channel.*/\&\1/p" | sort -u | tr '\n' ' ')
