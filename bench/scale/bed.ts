@@ -7,6 +7,7 @@ import type { Service } from "../../kube/types.ts";
 import { budgetName, MARK, masterServiceName } from "../../model/names.ts";
 import type { Api } from "../../scripts/cluster/api.ts";
 import { waitFor } from "../../scripts/cluster/cluster.ts";
+import { daemonPid } from "../../scripts/cluster/daemons.ts";
 import type { Layout } from "../../scripts/cluster/layout.ts";
 import { step } from "../../scripts/cluster/progress.ts";
 import { etcdFolder, startApi } from "./api-server.ts";
@@ -26,15 +27,21 @@ export interface Bed {
 /**
  * Starts the API server and the simulated servers of these groups. The caller must start redis-ha.
  * @param store a folder that keeps the objects for later runs with the same number of groups
+ * @param hasFaults false: ends the EndpointSlice controller, which needs a quarter of an hour for 5,000 groups
  */
-export async function startBed(cluster: string, names: readonly string[], store: string | undefined): Promise<Bed> {
+export async function startBed(
+  cluster: string,
+  names: readonly string[],
+  store: string | undefined,
+  hasFaults = true,
+): Promise<Bed> {
   const real = await realReplies();
   const folder = store === undefined ? undefined : join(store, String(names.length));
   const stored = folder !== undefined && existsSync(plansFile(folder)) ? folder : undefined;
   const { layout, api } = await step("start an API server", () => startApi(cluster, stored));
   const plans =
     stored === undefined
-      ? await step(`create ${names.length} groups`, () => settledGroups(layout, api, names, real))
+      ? await step(`create ${names.length} groups`, () => settledGroups(layout, api, names, real, hasFaults))
       : (JSON.parse(readFileSync(plansFile(stored), "utf8")) as GroupPlan[]);
   api.close();
   const servers = await step("start their servers", () => ModelServers.start(layout, plans, real));
@@ -58,7 +65,13 @@ async function untilIdle({ controlPlane }: Layout): Promise<void> {
 const plansFile = (folder: string): string => `${folder}.json`;
 
 /** Creates the objects of all groups: lets redis-ha set up the first group, then copies that group for the others. */
-async function settledGroups(layout: Layout, api: Api, names: readonly string[], real: RealReplies): Promise<GroupPlan[]> {
+async function settledGroups(
+  layout: Layout,
+  api: Api,
+  names: readonly string[],
+  real: RealReplies,
+  hasFaults: boolean,
+): Promise<GroupPlan[]> {
   const [name = ""] = names;
   const [plan] = await createGroups(api, [name]);
   if (plan === undefined) throw new Error("the first group was not created");
@@ -72,5 +85,6 @@ async function settledGroups(layout: Layout, api: Api, names: readonly string[],
   });
   await handlers.stop();
   await servers.stop();
+  if (!hasFaults) process.kill(daemonPid(layout.controlPlane, "kube-controller-manager") ?? Number.NaN);
   return [plan, ...(await copyGroup(layout, api, plan, names))];
 }

@@ -25,6 +25,7 @@ const FOLDERS = {
   secrets: "secrets",
   podDisruptionBudgets: "poddisruptionbudgets",
   pods: "pods",
+  endpointSlices: "endpointslices",
   services: "services/specs",
 } as const;
 

@@ -40,7 +40,7 @@ const names = Array.from({ length: Number(values.groups) }, (_, at) => `cache-${
 const results = new Results(names.length, values.json);
 process.on("SIGINT", () => void down({ name: CLUSTER }).finally(() => process.exit(130)));
 try {
-  await measure(await startBed(CLUSTER, names, values.store));
+  await measure(await startBed(CLUSTER, names, values.store, values.parts !== "idle"));
   console.log(results.summary());
 } catch (error) {
   console.error(error);
