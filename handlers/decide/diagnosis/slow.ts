@@ -9,8 +9,8 @@ import { type RepeatedMessage, type SlowSpell, withHelp } from "../../../model/s
 import { CAUSES, LATENCY } from "../../../model/timing.ts";
 import type { Policy } from "../policy.ts";
 
-/** A server that uses this share of its CPU limit, or of one core, has no more to give. */
-const EXHAUSTED = 0.8;
+/** A server that uses this share of a core, or of its CPU limit, has no more to give. Probes and scripts share that limit. */
+const EXHAUSTED = { core: 0.8, limit: 0.4 } as const;
 /** The share of the clients' wait from which commands or a fork count as its cause. SLOWLOG is read only in part. */
 const EXPLAINS = 0.2;
 
@@ -34,7 +34,7 @@ function causeOf({ group }: GroupFacts, master: MemberFact, latency: Latency): C
   const { cores, forkMs, hasChild, isFsyncLate, waitedMs } = latency;
   const { cpuLimit = Number.POSITIVE_INFINITY } = master.pod;
   const cause = (kind: string, words: string, help: string): Cause => ({ kind, words, help });
-  const isThrottled = (cores ?? 0) >= cpuLimit * EXHAUSTED && cpuLimit < 1;
+  const isThrottled = (cores ?? 0) >= cpuLimit * EXHAUSTED.limit && cpuLimit < 1;
   const command = worstCommand(latency, isThrottled);
   if (command !== undefined) {
     const words = `The command ${command.name} of client ${command.client} takes ${Math.round(command.ms)} ms`;
@@ -53,7 +53,7 @@ function causeOf({ group }: GroupFacts, master: MemberFact, latency: Latency): C
   const forFork = "save less often (save, auto-aof-rewrite-percentage), and leave its child process a CPU of its own";
   if (forkMs >= waitedMs * EXPLAINS)
     return cause("fork", `The fork for a save or a rewrite takes ${Math.round(forkMs)} ms`, forFork);
-  if ((cores ?? 0) >= EXHAUSTED)
+  if ((cores ?? 0) >= EXHAUSTED.core)
     return cause("busy", "It uses a whole CPU core", `send it less. See: ${ADVICE.askMaster(group, "info commandstats").text}`);
   const redis = lastAnswer(master);
   // With `always`, the main thread calls fsync itself, and no counter rises.

@@ -17,7 +17,7 @@ const groupWith = (master = "") => ({
 test.each([
   ["command=KEYS cores=1", undefined, "", /command KEYS of client 10.0.1.7 \(report\) takes 400 ms.* slowlog get$/],
   ["command=KEYS cores=0.5", 0.5, "", /command KEYS/],
-  ["command=GET ms=90 times=20 cores=0.1", 0.1, "", /throttled at its CPU limit of 100m.*remove resources.limits.cpu/],
+  ["command=GET ms=90 times=20 cores=0.06", 0.1, "", /throttled at its CPU limit of 100m.*remove resources.limits.cpu/],
   ["cores=0.1", 0.5, "", /shows no cause.*switchover shop\/cache$/],
   ["command=GET ms=11 times=1 cores=1", 2, "", /uses a whole CPU core/],
   ["fork=900 child", undefined, "", /fork for a save or a rewrite takes 900 ms/],
