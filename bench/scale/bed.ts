@@ -39,6 +39,7 @@ export async function startBed(
   const folder = store === undefined ? undefined : join(store, String(names.length));
   const stored = folder !== undefined && existsSync(plansFile(folder)) ? folder : undefined;
   const { layout, api } = await step("start an API server", () => startApi(cluster, stored));
+  if (!hasFaults && stored !== undefined) endController(layout);
   const plans =
     stored === undefined
       ? await step(`create ${names.length} groups`, () => settledGroups(layout, api, names, real, hasFaults))
@@ -55,11 +56,16 @@ export async function startBed(
 
 /** Waits until the control plane is idle. The EndpointSlice controller needs a while for thousands of Services. */
 async function untilIdle({ controlPlane }: Layout): Promise<void> {
-  await waitFor({ what: "an idle control plane", timeoutMs: 900_000 }, async () => {
+  await waitFor({ what: "an idle control plane", timeoutMs: 1_800_000 }, async () => {
     const used = measureProgramCpu(controlPlane);
     await sleep(1000);
     return Object.values(used()).every((ms) => ms < 100) || undefined;
   });
+}
+
+function endController({ controlPlane }: Layout): void {
+  const pid = daemonPid(controlPlane, "kube-controller-manager");
+  if (pid !== undefined) process.kill(pid);
 }
 
 const plansFile = (folder: string): string => `${folder}.json`;
@@ -85,6 +91,6 @@ async function settledGroups(
   });
   await handlers.stop();
   await servers.stop();
-  if (!hasFaults) process.kill(daemonPid(layout.controlPlane, "kube-controller-manager") ?? Number.NaN);
+  if (!hasFaults) endController(layout);
   return [plan, ...(await copyGroup(layout, api, plan, names))];
 }

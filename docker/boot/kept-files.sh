@@ -92,6 +92,8 @@ keep_files_in_doubt() {
   "$HA_PLACEHOLDER_PORT":*) ;;
   *) return 0 ;;
   esac
+  # A mere doubt must not displace the last writes of a former master.
+  [ "$origin" = copied ] || [ ! -d "$(kept_files)" ] || return 0
   : >"$WAS_MASTER"
   with_progress "keeping the data files, which may be a backup" 0 link_masters_files
 }

@@ -134,8 +134,8 @@ refuse_settings
 check_reach
 data_files
 lock_data_folder
-restore_deferred_files
 compare_with_stop_note
+restore_deferred_files
 check_data_folder
 check_separate_users
 check_default_user

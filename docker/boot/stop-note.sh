@@ -37,7 +37,8 @@ aof_identity() {
     if [ "$name" = "$last_part" ]; then bytes=$1; else bytes=$(bytes_of "$name"); fi
     skipped=$((bytes > IDENTITY_BYTES ? bytes - IDENTITY_BYTES : 0))
     echo "$bytes"
-    tail -c +$((skipped + 1)) "$name" 2>/dev/null | head -c $((bytes - skipped))
+    # Unlike `tail`, this seeks.
+    dd if="$name" bs=1 skip=$skipped count=$((bytes - skipped)) 2>/dev/null
   done | sha1sum | cut -c 1-40
 }
 
@@ -75,6 +76,8 @@ aof_line() {
   [ -n "$least" ] && [ "$all_bytes" -ge "$least" ] || return 0
   # Redis 7.0 does not count the empty base of its first start.
   [ $((all_bytes - EMPTY_BASE_BYTES)) -le "$(info_value persistence aof_current_size "$HA_LOCAL" "$HA_PORT")" ] || return 0
+  # The hook of a hardened pod may be unable to read the server's files.
+  head -c 1 "$(aof_files | tail -n 1)" >/dev/null 2>&1 || return 0
   bytes=$(last_aof_bytes)
   line "aof $(aof_identity "$bytes") $bytes"
 }
@@ -127,7 +130,7 @@ verdict_on() {
   set -- "$@" $(grep -sExm 1 "$1 [0-9a-f:]+ ([0-9a-f]+:)?[0-9]{1,18}" "$(stop_note)")
   if [ $# -eq 5 ]; then
     if "is_left_$1" "$4" "$5"; then echo saved; else echo copied; fi
-  elif [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "${REDIS_HA_GRACE_S:-30}"; then
+  elif [ "$2" != 0 ] && [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "${REDIS_HA_GRACE_S:-30}"; then
     echo copied
   fi
 }

@@ -13,7 +13,7 @@ const SCALED = { ...TRIED, scaled: "cache" };
 const ON_ORIGINAL = { pods: { b: "volume=data gate in-sync ready" }, pool: { idle: undefined, current: ["data-a", "data"] } };
 
 /** The pods are unchanged since the start. Each has a sibling and a node with its own name. */
-function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, rebalance = true }) {
+function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, rebalance = true, record = {} }) {
   const each = (line) => Object.fromEntries(Object.keys(redis).map((pod) => [pod, line(pod)]));
   const factsAt = (time) => {
     const facts = expand({
@@ -28,7 +28,7 @@ function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deplo
     return {
       ...facts,
       members: facts.members.map((member) => ({ ...member, pod: { ...member.pod, node: member.pod.name, workload } })),
-      masterService: { ...facts.masterService, moves },
+      masterService: { ...facts.masterService, moves, record: { ...facts.masterService.record, ...record } },
       placement: { rebalance },
       singlePodDeployments: [{ name: "cache", replicas: 1, isRollingOut: false, ...deployment }],
     };
@@ -54,7 +54,13 @@ test.for([
   ["a PVC with a server needs nothing", { redis: TWO, ...ON_ORIGINAL }, ""],
   [
     "the second pod may sync for any time",
-    { at: "900s", redis: TWO, moves: SCALED, ...ON_ORIGINAL, pods: { b: "volume=data gate out-of-sync" } },
+    {
+      at: "900s",
+      redis: { ...ONE, b: "replica a 1 syncing" },
+      moves: SCALED,
+      ...ON_ORIGINAL,
+      pods: { b: "volume=data gate out-of-sync" },
+    },
     "ReturningToClaim",
   ],
   ["the Deployment is scaled back when it is Ready", { redis: TWO, moves: SCALED, ...ON_ORIGINAL }, "scale-for-move 1"],
@@ -64,6 +70,16 @@ test.for([
     "ReturningToClaim",
   ],
   ["it is scaled back if the pod does not start", { at: "300s", redis: { ...ONE, b: "-" }, moves: SCALED }, "scale-for-move 1"],
+  [
+    "or does not become Ready",
+    { at: "300s", redis: TWO, moves: SCALED, pods: { b: "volume=data gate out-of-sync" } },
+    "scale-for-move 1",
+  ],
+  [
+    "two pods after a stop are the user's",
+    { redis: TWO, moves: SCALED, ...ON_ORIGINAL, record: { reason: "Recovered", since: new Date(START + 1).toISOString() } },
+    "record-moves 1",
+  ],
   ["or is not created", { at: "30s", moves: SCALED }, "scale-for-move 1"],
   ["a move in vain is not repeated soon", { at: "60s", moves: TRIED }, "ClaimOutdated"],
   ["but later", { at: "601s", moves: TRIED }, "scale-for-move 2, ReturningToClaim"],

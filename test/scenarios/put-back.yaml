@@ -151,7 +151,11 @@ files that the stop has not left are a restore, and those that it has left never
     - when: its whole folder was put back from a stop before its last pod
       redis: { b: replica none 1 keys=1000 replid=b aof=-700s saved=-5s stopped=-700s }
       plan: *asks
+    - when: only its present pod has run beside a master, which has crashed since
+      pods: { b: volume=data-1 created=2900s }
+      plan: *recovers
     - when: it has had no pod since that stop
+      pods: *new
       service: { joined: { data-0: -600s, data-1: -800s } }
       plan: *recovers
 

@@ -8,6 +8,7 @@ import { ifRead } from "../../../model/lookup.ts";
 import { ownRedis } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
+import { dataState } from "../../../model/servers/data-state.ts";
 import { withHelp } from "../../../model/status/causes.ts";
 import { SPREAD } from "../../../model/timing.ts";
 import type { MoveRecord } from "../../../model/workloads/survival.ts";
@@ -23,7 +24,7 @@ export const original: Policy = (context) => {
   const all = layoutOf(facts, found.member);
   const layout = { ...all, pods: all.pods.filter(({ pod }) => pod.hasRedis) };
   const record = facts.masterService?.moves;
-  if (record?.scaled !== undefined) return whileScaled(facts, pool, record, record.scaled);
+  if (record?.scaled !== undefined) return whileScaled(context, pool, record, record.scaled);
   if (!isWhole(layout) || isMixed(layout)) return NOTHING;
   if (pool.idle === undefined) {
     const hasHelped = record?.shortfall === 0 && record.tries > 0 && layout.pods.some(({ pod }) => pod.volume === pool.original);
@@ -75,15 +76,22 @@ function moveOf(facts: GroupFacts, pool: PoolFact, { pods }: Layout): Action[] {
   return [{ kind: "scale-for-move", name, replicas: 2, record: { ...record, scaled: name } }];
 }
 
-/** Scales back when the second pod is Ready, or does not start. Kubernetes then deletes the other one (act/marks.ts), or that one. */
-function whileScaled(facts: GroupFacts, pool: PoolFact, record: MoveRecord, name: string): Step {
+/** Scales back when the second pod is Ready, or does not get there. Kubernetes then deletes the other one (act/marks.ts), or that one. */
+function whileScaled({ facts, notices = [] }: Context, pool: PoolFact, record: MoveRecord, name: string): Step {
+  const ended = { ...record, scaled: undefined };
+  const { reason, since = "" } = facts.masterService?.record ?? {};
+  // After a scale to 0, the number of pods is the user's again.
+  if (reason === REASON.Recovered && Date.parse(since) > (record.times[0] ?? 0))
+    return { actions: [{ kind: "record-moves", record: ended }] };
   const members = facts.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended);
   const second = members.find(({ pod }) => pod.volume === pool.original);
   const isReady = second?.pod.roleLabel !== undefined && second.pod.isReady === true;
   const waitedMs = Math.abs(facts.wallTime - (record.times[0] ?? 0));
-  const hasStarted = second !== undefined && ownRedis(second) !== undefined;
+  const redis = second && ownRedis(second);
+  const isSyncing = redis !== undefined && (redis.syncing || dataState(redis) !== "on-disk");
+  const isAtWork = isSyncing && !notices.some((notice) => notice.reason === REASON.CopyFailed);
   // With another number of pods, somebody has scaled the Deployment, or its pod was refused.
-  const isInVain = members.length === 2 ? !hasStarted && waitedMs >= SPREAD.startMs : waitedMs >= SPREAD.calmMs;
+  const isInVain = members.length === 2 ? !isAtWork && waitedMs >= SPREAD.startMs : waitedMs >= SPREAD.calmMs;
   if (!isReady && !isInVain) return returning(pool, []);
-  return { actions: [{ kind: "scale-for-move", name, replicas: 1, record: { ...record, scaled: undefined } }] };
+  return { actions: [{ kind: "scale-for-move", name, replicas: 1, record: ended }] };
 }

@@ -51,11 +51,12 @@ export function joinedAt(facts: GroupFacts, volume: string): number {
 }
 
 /** Whether the volume has run beside a master after the stop that left its files. Its whole folder was then put back. */
-function isOfEarlierStop(facts: GroupFacts, { redis }: RedisMember, volume: string): boolean {
+function isOfEarlierStop(facts: GroupFacts, { member, redis }: RedisMember, volume: string): boolean {
   const record = lastMasterOf(facts);
   const wasCurrent = volume === record?.volume || knownPool(facts)?.current.includes(volume) === true;
   const ranAt = wasCurrent ? joinedAt(facts, volume) : (facts.masterService?.joined?.get(volume) ?? 0);
-  return (redis.report?.stoppedAt ?? ranAt) + RECOVERY.sameStopMs < ranAt;
+  // The present pod does not count: it has started after that stop.
+  return member.pod.createdAt > ranAt && (redis.report?.stoppedAt ?? ranAt) + RECOVERY.sameStopMs < ranAt;
 }
 
 export function hasFilesPutBack(facts: GroupFacts, server: RedisMember): boolean {
