@@ -48,7 +48,12 @@ const CASES: readonly Case[] = [
   { title: "another password", file: "user default on >other ~* &* +@all", refused: CHANGE_THE_LINE },
   { title: "resetpass at the end", file: `user default on ${HASH} ~* &* +@all resetpass`, refused: CHANGE_THE_LINE },
   { title: "off", file: `user default off ${HASH} ~* &* +@all`, refused: /turns the user 'default' off/ },
-  { title: "off, in a group without a password", file: "user default off", password: "", refused: /turns the user 'default' off/ },
+  {
+    title: "off, in a group without a password",
+    file: "user default off",
+    password: "",
+    refused: /turns the user 'default' off/,
+  },
   {
     everywhere: true,
     title: "no dangerous commands",
