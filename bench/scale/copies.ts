@@ -79,7 +79,9 @@ const clusterIp = (number: number): string => `10.96.${100 + Math.floor(number /
 
 /** The lines `KEY JSON` of one object. A cluster IP has an object of its own, which the API server would otherwise repair. */
 function entriesOf({ folder, object }: Original): string[] {
-  const { name, creationTimestamp } = object.metadata ?? {};
+  const { name } = object.metadata ?? {};
+  // The API server deletes an address that is a minute old and has no Service.
+  const creationTimestamp = new Date(Date.now() + 3_600_000).toISOString();
   const own = `/registry/${folder}/${NAMESPACE}/${name} ${JSON.stringify(object)}`;
   const ip = object.spec?.clusterIP;
   if (!ip?.includes(".")) return [own];
