@@ -137,7 +137,7 @@ export async function route(context: ActContext, action: RouteAction): Promise<A
   const stopwatch = new Stopwatch("sentinel", cause ?? reason, from, since);
   const tookMs = since === undefined ? undefined : stopwatch.elapsedMs;
   const result = await writeRoute(context, pod, epoch, reason, replid, { cause, tookMs });
-  if (result.outcome === "done" && action.message !== undefined) context.say(reason, action.message);
+  if (result.outcome === "done" && action.message !== undefined) context.say(REASON.MasterRouted, action.message);
   if (result.outcome === "done" && previous !== undefined) {
     stopwatch.mark("patched");
     stopwatch.timeline.to = pod.name;

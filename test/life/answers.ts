@@ -1,7 +1,7 @@
 /** Besides `status` and `doctor`, the Events, the condition and the page tell people about a group. They must be true too. */
 import { expect } from "vitest";
 import { PATH } from "../../kube/paths.ts";
-import { MASTER_CHANGED } from "../../model/reasons.ts";
+import { MASTER_CHANGED, REASON } from "../../model/reasons.ts";
 import { CONDITION } from "../../model/status/conditions.ts";
 import type { Life } from "./life.ts";
 import type { GroupPage } from "./page.ts";
@@ -12,7 +12,8 @@ export async function eventsOf({ world, namespace }: Life) {
 
 export async function lastEventNamesMaster(life: Life): Promise<void> {
   if (!life.isServing) return;
-  const changes = (await eventsOf(life)).filter(({ reason }) => MASTER_CHANGED.has(reason));
+  // If the handlers' leader fails with the master, Sentinel elects, and the other replica only moves the Service.
+  const changes = (await eventsOf(life)).filter(({ reason }) => MASTER_CHANGED.has(reason) || reason === REASON.MasterRouted);
   // An Event's time is in whole seconds, so several can be the last.
   const last = changes
     .map(({ lastTimestamp }) => lastTimestamp)

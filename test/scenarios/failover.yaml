@@ -388,6 +388,7 @@ the second handler routes to Sentinel's candidate at once, too:
       hint: c
       epochHeard: 8
       plan: ["route c epoch 8 FailoverBySentinel, cut a"]
+      because: ["in epoch 8, and the master Service leads to it"]
 
 an interrupted promotion is completed:
   about: a handler died between REPLICAOF NO ONE and the sentinels' agreement

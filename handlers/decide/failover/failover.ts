@@ -146,6 +146,8 @@ function electedBySentinel(context: Context): Step | undefined {
     recordOnly: false,
     previous: found.address,
     cause: message,
+    // If the leader was on the master's node, nobody else reports this change.
+    message: `${message}, and the master Service leads to it`,
     ...(memory.lostAt !== undefined && { since: memory.lostAt }),
   };
   const isRouted = facts.masterService?.selector[LABEL.instance] === pod.instance;
