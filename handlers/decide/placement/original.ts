@@ -20,11 +20,14 @@ import { backOff, hasSpareReplica, isMixed, isWhole, otherWork, withMove } from 
 export const original: Policy = (context) => {
   const { facts, found } = context;
   const pool = ifRead(facts.pool);
+  const record = facts.masterService?.moves;
+  // After a scale to 0, the number of pods is the user's again.
+  if (facts.leading && record?.scaled !== undefined && facts.members.length === 0)
+    return { actions: [{ kind: "record-moves", record: { ...record, scaled: undefined } }] };
   if (found.kind !== "confirmed" || !facts.leading || pool === undefined) return NOTHING;
+  if (record?.scaled !== undefined) return whileScaled(context, pool, record, record.scaled);
   const all = layoutOf(facts, found.member);
   const layout = { ...all, pods: all.pods.filter(({ pod }) => pod.hasRedis) };
-  const record = facts.masterService?.moves;
-  if (record?.scaled !== undefined) return whileScaled(context, pool, record, record.scaled);
   if (!isWhole(layout) || isMixed(layout)) return NOTHING;
   if (pool.idle === undefined) {
     const hasHelped = record?.shortfall === 0 && record.tries > 0 && layout.pods.some(({ pod }) => pod.volume === pool.original);
@@ -78,11 +81,6 @@ function moveOf(facts: GroupFacts, pool: PoolFact, { pods }: Layout): Action[] {
 
 /** Scales back when the second pod is Ready, or does not get there. Kubernetes then deletes the other one (act/marks.ts), or that one. */
 function whileScaled({ facts, notices = [] }: Context, pool: PoolFact, record: MoveRecord, name: string): Step {
-  const ended = { ...record, scaled: undefined };
-  const { reason, since = "" } = facts.masterService?.record ?? {};
-  // After a scale to 0, the number of pods is the user's again.
-  if (reason === REASON.Recovered && Date.parse(since) > (record.times[0] ?? 0))
-    return { actions: [{ kind: "record-moves", record: ended }] };
   const members = facts.members.filter(({ pod }) => pod.hasRedis && !pod.terminating && !pod.ended);
   const second = members.find(({ pod }) => pod.volume === pool.original);
   const isReady = second?.pod.roleLabel !== undefined && second.pod.isReady === true;
@@ -93,5 +91,5 @@ function whileScaled({ facts, notices = [] }: Context, pool: PoolFact, record: M
   // With another number of pods, somebody has scaled the Deployment, or its pod was refused.
   const isInVain = members.length === 2 ? !isAtWork && waitedMs >= SPREAD.startMs : waitedMs >= SPREAD.calmMs;
   if (!isReady && !isInVain) return returning(pool, []);
-  return { actions: [{ kind: "scale-for-move", name, replicas: 1, record: ended }] };
+  return { actions: [{ kind: "scale-for-move", name, replicas: 1, record: { ...record, scaled: undefined } }] };
 }
