@@ -18,7 +18,7 @@ import { createRecord } from "../../scripts/cluster/state.ts";
 export const etcdFolder = ({ controlPlane }: Layout): string => join(controlPlane.dir, "etcd");
 
 /**
- * Starts the API server, etcd and the EndpointSlice controller. Routes all pod IPs to the control plane's loopback
+ * Starts the API server and etcd. Routes all pod IPs to the control plane's loopback
  * interface, so that simulated Redis servers and sentinels can listen on these IPs. To clean up, call `down` of
  * scripts/cluster/cluster.ts.
  * @param stored a copy of `etcdFolder` to start with
@@ -44,19 +44,23 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
   await waitFor({ what: "the API server", timeoutMs: 120_000, log: apiServerLog(layout) }, async () =>
     (await api.call("GET", "/readyz")).status === 200 ? true : undefined,
   );
+  // The API server's own certificate is valid for the loopback address.
+  const forwards = [process.execPath, join(import.meta.dirname, "port-forwards.ts"), join(layout.certs, "kube-apiserver")];
+  await startInside(layout, machine, forwards, { name: "port-forwards" });
+  return { layout, api };
+}
+
+export async function startEndpointSlices(layout: Layout): Promise<void> {
+  const machine = layout.controlPlane;
   const kubeconfig = join(machine.dir, "controller-manager.kubeconfig");
   // Use `admin`, because the user `controller-manager` may not write EndpointSlices.
   writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
   await startInside(layout, machine, [
-    join(kubernetes, "kube-controller-manager"),
+    join(await kubernetesPrograms(chooseKubernetes()), "kube-controller-manager"),
     `--kubeconfig=${kubeconfig}`,
     "--leader-elect=false",
     "--controllers=endpointslice-controller",
     "--kube-api-qps=1000",
     "--kube-api-burst=1000",
   ]);
-  // The API server's own certificate is valid for the loopback address.
-  const forwards = [process.execPath, join(import.meta.dirname, "port-forwards.ts"), join(layout.certs, "kube-apiserver")];
-  await startInside(layout, machine, forwards, { name: "port-forwards" });
-  return { layout, api };
 }

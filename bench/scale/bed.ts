@@ -10,7 +10,7 @@ import { waitFor } from "../../scripts/cluster/cluster.ts";
 import { daemonPid } from "../../scripts/cluster/daemons.ts";
 import type { Layout } from "../../scripts/cluster/layout.ts";
 import { step } from "../../scripts/cluster/progress.ts";
-import { etcdFolder, startApi } from "./api-server.ts";
+import { etcdFolder, startApi, startEndpointSlices } from "./api-server.ts";
 import { copyGroup } from "./copies.ts";
 import { measureProgramCpu } from "./cpu.ts";
 import { HandlersProcess } from "./handlers.ts";
@@ -27,7 +27,7 @@ export interface Bed {
 /**
  * Starts the API server and the simulated servers of these groups. The caller must start redis-ha.
  * @param store a folder that keeps the objects for later runs with the same number of groups
- * @param hasFaults false: ends the EndpointSlice controller, which needs a quarter of an hour for 5,000 groups
+ * @param hasFaults false: does without the EndpointSlice controller, which needs a quarter of an hour for 5,000 groups
  */
 export async function startBed(
   cluster: string,
@@ -39,7 +39,8 @@ export async function startBed(
   const folder = store === undefined ? undefined : join(store, String(names.length));
   const stored = folder !== undefined && existsSync(plansFile(folder)) ? folder : undefined;
   const { layout, api } = await step("start an API server", () => startApi(cluster, stored));
-  if (!hasFaults && stored !== undefined) endController(layout);
+  // The first group needs its EndpointSlices in any case, because the other groups get copies of them.
+  if (hasFaults || stored === undefined) await startEndpointSlices(layout);
   const plans =
     stored === undefined
       ? await step(`create ${names.length} groups`, () => settledGroups(layout, api, names, real, hasFaults))
