@@ -72,7 +72,10 @@ export class Batches {
     for (const namespace of this.#waiting.keys()) {
       if (this.#started.length >= most) return;
       if (this.#waiting.size > 1 && this.#started.filter((one) => one === namespace).length >= OF_ONE_NAMESPACE) continue;
-      const round = [...this.#waiting.of(namespace)].find(({ isUrgent }) => !onlyUrgent || isUrgent());
+      const round = this.#waiting
+        .of(namespace)
+        .values()
+        .find(({ isUrgent }) => !onlyUrgent || isUrgent());
       if (round === undefined) continue;
       this.#waiting.serve(namespace, round);
       this.#count(namespace);
