@@ -39,7 +39,7 @@ export async function startApi(name: string, stored?: string): Promise<{ layout:
   await route("add", "local", POD_NETWORK, "dev", "lo");
   writeKubeconfig(layout, "admin", hostServer(layout), layout.kubeconfig);
   if (stored !== undefined) cpSync(stored, etcdFolder(layout), { recursive: true });
-  await startApiServer(layout, { kubernetes }, true);
+  await startApiServer(layout, { kubernetes }, { auditLog: true, isLarge: true });
   const api = connectApi(layout);
   await waitFor({ what: "the API server", timeoutMs: 120_000, log: apiServerLog(layout) }, async () =>
     (await api.call("GET", "/readyz")).status === 200 ? true : undefined,
@@ -55,12 +55,17 @@ export async function startEndpointSlices(layout: Layout): Promise<void> {
   const kubeconfig = join(machine.dir, "controller-manager.kubeconfig");
   // Use `admin`, because the user `controller-manager` may not write EndpointSlices.
   writeKubeconfig(layout, "admin", innerServer(layout), kubeconfig);
-  await startInside(layout, machine, [
-    join(await kubernetesPrograms(chooseKubernetes()), "kube-controller-manager"),
-    `--kubeconfig=${kubeconfig}`,
-    "--leader-elect=false",
-    "--controllers=endpointslice-controller",
-    "--kube-api-qps=1000",
-    "--kube-api-burst=1000",
-  ]);
+  await startInside(
+    layout,
+    machine,
+    [
+      join(await kubernetesPrograms(chooseKubernetes()), "kube-controller-manager"),
+      `--kubeconfig=${kubeconfig}`,
+      "--leader-elect=false",
+      "--controllers=endpointslice-controller",
+      "--kube-api-qps=1000",
+      "--kube-api-burst=1000",
+    ],
+    { isLarge: true },
+  );
 }

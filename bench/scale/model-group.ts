@@ -23,6 +23,9 @@ export interface GroupPlan {
 /** Makes a server reachable from outside of the simulated network. */
 export type Listen = (server: Server) => Promise<void>;
 
+/** Each group begins as the same master has left it. Otherwise the handlers would store a change of master for each. */
+const FIRST = { bootedAt: 1, replid: "1".repeat(40) } as const;
+
 export class ModelGroup {
   readonly #plan: GroupPlan;
   readonly #network: Network;
@@ -44,7 +47,8 @@ export class ModelGroup {
       network.sites.set(ip, site);
       this.#sites.set(ip, site);
     }
-    const redis = plan.pods.map((pod) => this.#startRedis(pod, pod === master ? undefined : master.ip));
+    const redis = plan.pods.map((pod) => this.#startRedis(pod, pod === master ? undefined : master.ip, FIRST.bootedAt));
+    Object.assign(this.#master, { replid: FIRST.replid, backlogFrom: 0 });
     this.#sentinels = plan.pods.map((pod) => this.#sentinel(pod, master));
     this.listening = Promise.all([...redis, ...this.#sentinels.map((server) => this.#listen(server))]);
   }
@@ -81,8 +85,8 @@ export class ModelGroup {
     }
   }
 
-  #startRedis({ ip, uid }: ModelPod, masterIp: string | undefined): Promise<void> {
-    const report = `redis-ha uid=${uid} boot=${Date.now()} rdb=0:0 aof=0:0 stale=yes aof-on=no default-user=requirepass keys=no conf=1`;
+  #startRedis({ ip, uid }: ModelPod, masterIp: string | undefined, bootedAt = Date.now()): Promise<void> {
+    const report = `redis-ha uid=${uid} boot=${bootedAt} rdb=0:0 aof=0:0 stale=yes aof-on=no default-user=requirepass keys=no conf=1`;
     const server = new RedisServer({
       ...this.#common(ip, "redis"),
       port: REDIS_PORT,

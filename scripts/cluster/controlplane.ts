@@ -12,45 +12,59 @@ const ETCD_PEER = "http://127.0.0.1:2380";
 const AUDIT_LOG = "audit.log";
 
 /** Starts etcd and the API server. The API server waits for etcd. */
-export async function startApiServer(layout: Layout, binaries: Pick<Binaries, "kubernetes">, auditLog: boolean): Promise<void> {
+export async function startApiServer(
+  layout: Layout,
+  binaries: Pick<Binaries, "kubernetes">,
+  { auditLog, isLarge }: { auditLog: boolean; isLarge?: boolean },
+): Promise<void> {
   const machine = layout.controlPlane;
   mkdirSync(machine.dir, { recursive: true });
   const cert = (name: string): string => join(layout.certs, name);
-  await startInside(layout, machine, [
-    join(binaries.kubernetes, "etcd"),
-    `--data-dir=${join(machine.dir, "etcd")}`,
-    `--listen-client-urls=${ETCD}`,
-    `--advertise-client-urls=${ETCD}`,
-    `--listen-peer-urls=${ETCD_PEER}`,
-    `--initial-advertise-peer-urls=${ETCD_PEER}`,
-    `--initial-cluster=default=${ETCD_PEER}`,
-    // With fsync each write would wait for the disk. The data of a test cluster is not needed after a crash.
-    "--unsafe-no-fsync",
-  ]);
-  await startInside(layout, machine, [
-    join(binaries.kubernetes, "kube-apiserver"),
-    `--advertise-address=${machine.address}`,
-    `--secure-port=${API_PORT}`,
-    `--etcd-servers=${ETCD}`,
-    `--service-cluster-ip-range=${layout.networks.map(({ services }) => services).join()}`,
-    `--client-ca-file=${cert("ca.crt")}`,
-    `--tls-cert-file=${cert("kube-apiserver.crt")}`,
-    `--tls-private-key-file=${cert("kube-apiserver.key")}`,
-    "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
-    `--service-account-key-file=${cert("service-accounts.pub")}`,
-    `--service-account-signing-key-file=${cert("service-accounts.key")}`,
-    `--kubelet-certificate-authority=${cert("ca.crt")}`,
-    `--kubelet-client-certificate=${cert("kubelet-client.crt")}`,
-    `--kubelet-client-key=${cert("kubelet-client.key")}`,
-    "--kubelet-preferred-address-types=InternalIP",
-    "--authorization-mode=Node,RBAC",
-    "--enable-admission-plugins=NodeRestriction",
-    `--admission-control-config-file=${writeAdmissionConfiguration(layout)}`,
-    "--allow-privileged=true",
-    // Call webhooks by pod IP. The control plane runs no kube-proxy, so the API server cannot reach a ClusterIP.
-    "--enable-aggregator-routing=true",
-    ...(auditLog ? auditFlags(layout) : []),
-  ]);
+  await startInside(
+    layout,
+    machine,
+    [
+      join(binaries.kubernetes, "etcd"),
+      `--data-dir=${join(machine.dir, "etcd")}`,
+      `--listen-client-urls=${ETCD}`,
+      `--advertise-client-urls=${ETCD}`,
+      `--listen-peer-urls=${ETCD_PEER}`,
+      `--initial-advertise-peer-urls=${ETCD_PEER}`,
+      `--initial-cluster=default=${ETCD_PEER}`,
+      // With fsync each write would wait for the disk. The data of a test cluster is not needed after a crash.
+      "--unsafe-no-fsync",
+    ],
+    { isLarge },
+  );
+  await startInside(
+    layout,
+    machine,
+    [
+      join(binaries.kubernetes, "kube-apiserver"),
+      `--advertise-address=${machine.address}`,
+      `--secure-port=${API_PORT}`,
+      `--etcd-servers=${ETCD}`,
+      `--service-cluster-ip-range=${layout.networks.map(({ services }) => services).join()}`,
+      `--client-ca-file=${cert("ca.crt")}`,
+      `--tls-cert-file=${cert("kube-apiserver.crt")}`,
+      `--tls-private-key-file=${cert("kube-apiserver.key")}`,
+      "--service-account-issuer=https://kubernetes.default.svc.cluster.local",
+      `--service-account-key-file=${cert("service-accounts.pub")}`,
+      `--service-account-signing-key-file=${cert("service-accounts.key")}`,
+      `--kubelet-certificate-authority=${cert("ca.crt")}`,
+      `--kubelet-client-certificate=${cert("kubelet-client.crt")}`,
+      `--kubelet-client-key=${cert("kubelet-client.key")}`,
+      "--kubelet-preferred-address-types=InternalIP",
+      "--authorization-mode=Node,RBAC",
+      "--enable-admission-plugins=NodeRestriction",
+      `--admission-control-config-file=${writeAdmissionConfiguration(layout)}`,
+      "--allow-privileged=true",
+      // Call webhooks by pod IP. The control plane runs no kube-proxy, so the API server cannot reach a ClusterIP.
+      "--enable-aggregator-routing=true",
+      ...(auditLog ? auditFlags(layout) : []),
+    ],
+    { isLarge },
+  );
 }
 
 /**

@@ -64,19 +64,22 @@ export function logOf(layout: Layout, machine: Machine, name: string): string {
   return join(layout.logs, `${machine.name}-${name}.log`);
 }
 
-/** Starts a daemon inside a machine and returns its process id. Its output goes to the cluster's logs folder. */
+/**
+ * Starts a daemon inside a machine and returns its process id. Its output goes to the cluster's logs folder.
+ * `isLarge`: it may need more than GOMEMLIMIT, at which it would collect garbage without a pause.
+ */
 export async function startInside(
   layout: Layout,
   machine: Machine,
   command: readonly string[],
-  options: { name?: string; path?: readonly string[]; mountsOf?: number; hostNetwork?: boolean } = {},
+  options: { name?: string; path?: readonly string[]; mountsOf?: number; hostNetwork?: boolean; isLarge?: boolean } = {},
 ): Promise<number> {
   const grouped = ["sh", "-c", JOIN, "sh", ...daemonsFiles(machine.cgroup)];
   const line = options.hostNetwork === true ? [...grouped, ...command] : insideMachine(machine, command, options.mountsOf);
   const [program = "", ...args] = line;
   const name = options.name ?? basename(command[0] ?? "");
   const path = [...(options.path ?? []), "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"].join(":");
-  const variables = { ...cleanEnvironment(), ...LESS_GARBAGE_COLLECTION, ...FEWER_THREADS, PATH: path };
+  const variables = { ...cleanEnvironment(), ...(options.isLarge ? {} : LESS_GARBAGE_COLLECTION), ...FEWER_THREADS, PATH: path };
   return await startDaemon(program, args, logOf(layout, machine, name), variables);
 }
 

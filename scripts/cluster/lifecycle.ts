@@ -137,7 +137,7 @@ async function bootNode(layout: Layout, binaries: Binaries, store: string, node:
 }
 
 async function startControlPlane(layout: Layout, binaries: Binaries, api: Api, auditLog: boolean): Promise<void> {
-  await startApiServer(layout, binaries, auditLog);
+  await startApiServer(layout, binaries, { auditLog });
   const keepWaiting = stillRuns(layout.controlPlane, "kube-apiserver");
   await waitFor(
     { what: "the API server", timeoutMs: API_TIMEOUT_MS, everyMs: 50, log: apiServerLog(layout), keepWaiting },
