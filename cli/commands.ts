@@ -14,7 +14,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "status",
     heading: "Every day",
-    description: "show whether groups take writes, their warnings with what to do, the master and the pods",
+    description: "show whether groups take writes, their warnings and their pods",
     load: async () => (await import("./status/status-command.ts")).statusCommand(),
   },
   {
@@ -26,7 +26,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "logs",
     heading: "Every day",
-    description: "show the logs of a group's containers and the handlers' lines about it, in the order of time",
+    description: "merge the logs of a group's containers and of the handlers",
     load: async () => (await import("./inspect/logs-command.ts")).logsCommand(),
   },
   {
@@ -56,13 +56,13 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "restore",
     heading: "Backups",
-    description: "bring back some keys, or all data, from an earlier time or an RDB file; shows what will happen and asks",
+    description: "bring back some keys, or all data, from an earlier time or an RDB file; asks first",
     load: async () => (await import("./archive/restore-command.ts")).restoreCommand(),
   },
   {
     name: "undo",
     heading: "Backups",
-    description: "revert the writes of a period and keep later ones, from the archive; shows what will happen and asks",
+    description: "revert the writes of a period and keep later ones, from the archive; asks first",
     load: async () => (await import("./archive/undo-command.ts")).undoCommand(),
   },
   {
@@ -93,26 +93,25 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "report",
     heading: "Troubleshooting",
-    description:
-      "write a group's status, objects, Events and logs to one file for a bug report, without passwords, keys or values",
+    description: "write a file for a bug report, without passwords, keys or values",
     load: async () => (await import("./inspect/report-command.ts")).reportCommand(),
   },
   {
     name: "explain",
     heading: "Manifests",
-    description: "say whether the Redis of a file would become a group and what would change, or what a running pod has got",
+    description: "say what redis-ha would change in a manifest, or has changed in a pod",
     load: async () => (await import("./inject/explain-command.ts")).explainCommand(),
   },
   {
     name: "inject",
     heading: "Manifests",
-    description: "write the annotations into YAML and check them as the webhook would; prints the new YAML",
+    description: "print a manifest with the annotations, checked as by the webhook",
     load: async () => (await import("./inject/inject-command.ts")).injectCommand(),
   },
   {
     name: "uninject",
     heading: "Manifests",
-    description: "remove from YAML all that redis-ha added, annotations too; prints the new YAML",
+    description: "print a manifest without redis-ha's parts and annotations",
     load: async () => (await import("./inject/inject-command.ts")).uninjectCommand(),
   },
   {
@@ -130,7 +129,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "images",
     heading: "Installation",
-    description: "print or run the commands that build the two images of redis-ha and install them",
+    description: "print or run the commands that build and install the images",
     load: async () => (await import("./install/images-command.ts")).imagesCommand(),
   },
   {
@@ -143,7 +142,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "version",
     heading: "Installation",
-    description: "print the version of this program and, on standard error, the versions that run in the cluster",
+    description: "print this program's version, and the cluster's on standard error",
     load: async () => (await import("./version-command.ts")).versionCommand(),
   },
   {

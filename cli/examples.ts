@@ -9,7 +9,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["Print the group of a Deployment as JSON", "redis-ha status deploy/cache -o json"],
   ],
   cli: [
-    ["Open redis-cli or valkey-cli on the master", "redis-ha cli cache"],
+    ["Open an interactive session", "redis-ha cli cache"],
     ["Run one command", "redis-ha cli cache get greeting"],
     ["Pass options to the client, on a replica", "redis-ha cli cache --pod cache-1 -- --bigkeys"],
   ],
@@ -18,8 +18,8 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["Follow the decisions of the handlers and the sentinels", "redis-ha logs cache -f -c handlers -c sentinel"],
   ],
   report: [
-    ["Write a file for a bug report into the current folder", "redis-ha report cache"],
-    ["Choose the file, and include only the logs of the last hour", "redis-ha report cache report.json --since 1h"],
+    ["Write a report into the current folder", "redis-ha report cache"],
+    ["Include only the last hour's logs", "redis-ha report cache report.json --since 1h"],
   ],
   switchover: [
     ["Move the master role to the best replica", "redis-ha switchover cache"],
@@ -37,11 +37,11 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   restore: [
     ["Bring back the deleted carts, while writes go on", "redis-ha restore cache --to 10m --keys 'cart:*'"],
     ["Load an RDB file", "redis-ha restore cache cache.rdb"],
-    ["Show what a return to ten minutes ago would do", "redis-ha restore cache --to 10m --dry-run"],
+    ["Preview a return to ten minutes ago", "redis-ha restore cache --to 10m --dry-run"],
   ],
   undo: [
     ["Revert what a job did to the carts", "redis-ha undo cache --since 14:30:00 --until 14:30:20 --keys 'cart:*'"],
-    ["Show what reverting the last ten minutes would do", "redis-ha undo cache --since 10m --until latest --dry-run"],
+    ["Preview an undo of the last ten minutes", "redis-ha undo cache --since 10m --until latest --dry-run"],
   ],
   archive: [
     ["Show which times can be restored", "redis-ha archive cache"],
@@ -56,29 +56,29 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   ],
   explain: [
     ["See whether the Redis of a manifest would become a group", "redis-ha explain redis.yaml"],
-    ["Show what redis-ha has added to a running group, with all settings", "redis-ha explain cache --verbose --settings"],
+    ["Show a running group's added parts and settings", "redis-ha explain cache --verbose --settings"],
   ],
   inject: [["Add the annotation to a manifest, and apply it", "redis-ha inject --cluster cache redis.yaml | kubectl apply -f -"]],
   uninject: [["Print a manifest without the parts of redis-ha", "redis-ha uninject redis.yaml"]],
   promote: [
-    ["See what would be lost if this pod became master of a halted group", "redis-ha promote cache cache-1 --dry-run"],
+    ["See what promoting this pod would lose", "redis-ha promote cache cache-1 --dry-run"],
     ["Make a standby or an import writable", "redis-ha promote cache"],
   ],
   images: [
     ["Print the commands that build and push the images", "redis-ha images --registry registry.example.org/team"],
-    ["Build the images, load them into a local cluster, and install", "redis-ha images --run"],
+    ["Build and install in a local cluster", "redis-ha images --run"],
   ],
   install: [
     ["Install or upgrade, with the node agent", "redis-ha install --node-agent"],
     ["Write the manifests to a file instead", "redis-ha install --dry-run > redis-ha.yaml"],
   ],
-  uninstall: [["Show what the groups would lose, ask, and remove redis-ha", "redis-ha uninstall"]],
+  uninstall: [["Remove redis-ha, after a question", "redis-ha uninstall"]],
   completion: [["Set up bash", "redis-ha completion bash >> ~/.bash_completion"]],
   version: [
-    ["Show the versions of this program and of redis-ha in the cluster", "redis-ha version"],
+    ["Show all versions", "redis-ha version"],
     ["Do not contact a cluster", "redis-ha version --client"],
   ],
-  serve: [["Run only the handlers, as the Deployment redis-ha-handlers does", "redis-ha serve --no-webhook"]],
+  serve: [["Run only the handlers", "redis-ha serve --no-webhook"]],
 };
 
 /** The examples of a command as lines of a shell script. */

@@ -7,7 +7,7 @@ import { ANNOTATION, LABEL } from "../model/names.ts";
 import { Problem } from "./exit.ts";
 import { type GroupName, groupName, type Target } from "./target.ts";
 
-export const GROUP_FORMS = "GROUP, NAMESPACE/GROUP, or an object of the group, such as deploy/NAME";
+export const GROUP_FORMS = "GROUP, NAMESPACE/GROUP, or an object such as deploy/NAME";
 
 interface Kind {
   readonly kind: string;

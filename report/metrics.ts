@@ -38,7 +38,7 @@ function groupMetrics(registry: Registry) {
   return {
     events: new Counter({
       name: "redis_ha_events_total",
-      help: "Occurrences by reason (the same word as in Events and in the log).",
+      help: "Occurrences of each reason.",
       labelNames: ["reason"] as const,
       registers,
     }),
@@ -50,7 +50,7 @@ function groupMetrics(registry: Registry) {
      */
     failoverSeconds: new Histogram({
       name: "redis_ha_failover_seconds",
-      help: "Time from the beginning of a change of master (failover: the loss of the master; handover: the pause of writes) until each step was done.",
+      help: "Time until each step, from the master's loss (failover) or the pause of writes (handover).",
       labelNames: ["step", "cause"] as const,
       buckets: FAILOVER_BUCKETS,
       registers,
@@ -58,7 +58,7 @@ function groupMetrics(registry: Registry) {
     /** The label `reason` is one of MASTER_CHANGED (model/reasons.ts). */
     masterChanges: new Counter({
       name: "redis_ha_master_changes_total",
-      help: "Changes of master by group and reason (FailedOver, HandedOver, Recovered, …).",
+      help: "Changes of master (FailedOver, HandedOver, Recovered, …).",
       labelNames: ["namespace", "group", "reason"] as const,
       registers,
     }),
@@ -84,13 +84,13 @@ function groupMetrics(registry: Registry) {
     /** The label `result` is "done", "refused" or "failed". */
     acts: new Counter({
       name: "redis_ha_acts_total",
-      help: "Actions that were carried out, by kind and result.",
+      help: "Actions of the handlers.",
       labelNames: ["kind", "result"] as const,
       registers,
     }),
     uninjectedPods: new Gauge({
       name: "redis_ha_uninjected_pods",
-      help: "Pods with the cluster annotation that run without what the webhook injects.",
+      help: "Annotated pods that the webhook has not injected.",
       registers,
     }),
   };
@@ -101,42 +101,42 @@ function programMetrics(registry: Registry) {
   return {
     certificateExpiry: new Gauge({
       name: "redis_ha_certificate_expiry_timestamp_seconds",
-      help: "When the certificate in use expires, as Unix time.",
+      help: "When the certificate in use expires.",
       labelNames: ["certificate"] as const,
       registers,
     }),
     kubeRequests: new Histogram({
       name: "redis_ha_kube_request_seconds",
-      help: "Requests to the API server by method and status code (0: no answer).",
+      help: "Requests to the API server. Code 0 means no answer.",
       labelNames: ["method", "code"] as const,
       buckets: REQUEST_BUCKETS,
       registers,
     }),
     watchRestarts: new Counter({
       name: "redis_ha_watch_restarts_total",
-      help: "Watches that broke and were started again, by kind of object and cause.",
+      help: "Watches that broke and were restarted.",
       labelNames: ["kind", "cause"] as const,
       registers,
     }),
     leaseHeld: new Gauge({ name: "redis_ha_lease_held", help: "1 while this replica holds the Lease.", registers }),
     handlersRunning: new Gauge({
       name: "redis_ha_handlers_running",
-      help: "1 if this process runs the handlers and they have started. 0 in the pods of the webhook.",
+      help: "1 once the handlers have started. 0 in the webhook's pods.",
       registers,
     }),
     droppedEvents: new Counter({
       name: "redis_ha_kube_events_dropped_total",
-      help: "Kubernetes Events that were not written because the queue was full or the API server refused.",
+      help: "Events lost to a full queue or a refusal.",
       registers,
     }),
     unhandledErrors: new Counter({
       name: "redis_ha_unhandled_errors_total",
-      help: "Unexpected errors that no other code handled. Each is a bug of redis-ha.",
+      help: "Unhandled errors. Each is a bug.",
       registers,
     }),
     buildInfo: new Gauge({
       name: "redis_ha_build_info",
-      help: "Always 1; the label says which version runs.",
+      help: "Always 1, with the running version.",
       labelNames: ["version"] as const,
       registers,
     }),

@@ -29,9 +29,9 @@ interface Flags extends TargetFlags, OutputFlags {
 
 export function archiveCommand(): Command {
   return withTarget(new Command("archive").argument("<group>", GROUP_OR_URL))
-    .option("--verify", "read every object, and check its checksum and its place in the chain; fails if nothing is restorable")
+    .option("--verify", "check every object and the chain; fails if nothing is restorable")
     .option("--accept-loss", "verify, and give up the damaged and missing objects; deletes nothing")
-    .option("--from", "the archive that a clone or a standby comes from (default if it has none of its own)")
+    .option("--from", "the source of a clone or standby (default without an own archive)")
     .option(
       "--find [pattern]",
       "list unusual bursts of writes to the matching keys, or to all; as in SCAN, can be repeated",

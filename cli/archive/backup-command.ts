@@ -40,12 +40,12 @@ export function backupCommand(): Command {
       .argument("<file>", "RDB file to write; NAME.gz is gzipped, and - is standard output"),
   )
     .option("--to <time>", `the data as it was then, from the archive: ${TIME_FORMS}`)
-    .option("--kept [pod]", "the data in the files that a former master has kept (default: the newest)")
+    .option("--kept [pod]", "from a former master's kept files (default: the newest)")
     .option("--server <program>", "with a URL: the local server that loads it (default: redis-server or valkey-server on PATH)")
     .option("--image <image>", "with a URL: load it in a temporary pod with this image of Redis or Valkey instead")
     .option("--secret <name>", "with --image: the Secret with the store's credentials")
     .option("--service-account <name>", "with --image: the pod's service account, for a workload identity")
-    .option("-y, --yes", "overwrite the file without asking; the question is asked only on a terminal")
+    .option("-y, --yes", "overwrite the file without asking, as without a terminal")
     .option("--timeout <seconds>", "how long the backup may take", wholeNumber, 3600)
     .option("--json", "print the result as JSON")
     .action((group: string, file: string, flags: Flags) => runCommand(() => backup(group, file, flags)));

@@ -45,7 +45,7 @@ export function restoreCommand(): Command {
       collect,
     )
     .option("--replace", "with --keys: also overwrite the keys that exist")
-    .option("--kept [pod]", "with --keys: from the files that a former master has kept (default: the newest)")
+    .option("--kept [pod]", "with --keys: from a former master's kept files (default: the newest)")
     .option("--cancel", "stop the restore that runs")
     .option("--image <image>", "with --file in a group without an archive: the image of redis-ha (default: the installed one)")
     .option("-y, --yes", "do not ask")

@@ -15,10 +15,7 @@ interface Flags extends TargetFlags {
 
 export function dashboardCommand(): Command {
   return withCluster(new Command("dashboard"))
-    .option(
-      "-n, --namespace <name>",
-      "if namespaces have separate handlers: the namespace to show (default: that of the context)",
-    )
+    .option("-n, --namespace <name>", "with separate handlers: the namespace to show (default: the context's)")
     .addOption(new Option("--port <port>", "local port").default(0, "any free port").argParser(portNumber))
     .option("--no-open", "only print the address")
     .action((flags: Flags) => runOnCluster(flags, (target) => serve(target, flags)));

@@ -38,7 +38,7 @@ export function logsCommand(): Command {
 
 /** The flag's value becomes the time of the oldest wanted line. */
 export const sinceOption = (): Option =>
-  new Option("--since <duration>", "only log lines that are newer than this, such as 30s, 10m or 1h30m").argParser((text) => {
+  new Option("--since <duration>", "only lines newer than this, such as 30s or 1h30m").argParser((text) => {
     if (!/^(\d{1,6}[smhd]){1,4}$/.test(text)) throw new InvalidArgumentError("use a duration such as 30s, 10m, 1h30m or 2d.");
     return logTime(Math.max(0, Date.now() - (parseDuration(text) ?? 0)));
   });

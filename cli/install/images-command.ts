@@ -24,10 +24,8 @@ export function imagesCommand(): Command {
     .option("--registry <host/path>", "push the images there (default: they are loaded into the nodes)", registryOf)
     .addOption(new Option("--tool <tool>", "the program that builds").choices(["docker", "podman", "buildah"]).default("docker"))
     .addOption(new Option("--platform <platform>", "the nodes' platform, if it is not this machine's").choices(PLATFORMS))
-    .addOption(
-      new Option("--no-load", "do not load the images, because the nodes use those of this machine").conflicts("registry"),
-    )
-    .option("--node-agent", "also install the node agent, which runs in the image redis-ha")
+    .addOption(new Option("--no-load", "skip loading, if the nodes share this machine's images").conflicts("registry"))
+    .option("--node-agent", "also install the node agent")
     .option("--json", "print JSON")
     .action((flags: Flags) =>
       runCommand(async () => {

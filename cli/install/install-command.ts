@@ -63,13 +63,10 @@ export function installCommand(): Command {
       namespaces,
     )
     .addOption(new Option("--all-namespaces", "allow groups in all namespaces again").conflicts("onlyNamespaces"))
-    .option(
-      "--require-pod-security",
-      "allow groups only in namespaces that enforce the Pod Security standard baseline or restricted (default: as installed)",
-    )
+    .option("--require-pod-security", "allow groups only under Pod Security baseline or restricted (default: as installed)")
     .option("--no-require-pod-security", "allow groups in namespaces without Pod Security again")
     .option("--only-named-secrets", "let redis-ha read only the Secrets that you grant by name (default: as installed)")
-    .option("--no-only-named-secrets", "let redis-ha read all Secrets in the namespaces of groups again")
+    .option("--no-only-named-secrets", "allow all Secrets in the groups' namespaces again")
     .option("--separate-handlers", "give each chosen namespace its own handlers (default: as installed)")
     .option("--no-separate-handlers", "let all namespaces share the handlers again");
   for (const option of sharedOptions()) command.addOption(option);

@@ -12,17 +12,14 @@ export interface SharedFlags {
 export const sharedOptions = (): Option[] => [
   new Option(
     "--pull-secret <name>",
-    "Secret for a private registry, in redis-ha's namespace and in each one with a group; '' for none (default: as installed)",
+    "pull Secret in redis-ha's and each group's namespace; '' for none (default: as installed)",
   ).argParser(secretName),
   new Option(
     "--webhook-port <port>",
     `port of the webhook's pods; 10250 for private GKE (default: as installed, else ${DEFAULT_NETWORK.port})`,
   ).argParser(wholeNumber),
-  new Option(
-    "--host-network",
-    "run the webhook in the network of its nodes; for EKS with an overlay network (default: as installed)",
-  ),
-  new Option("--no-host-network", "run the webhook in the network of the pods again"),
+  new Option("--host-network", "run the webhook in the host network, as for EKS with an overlay (default: as installed)"),
+  new Option("--no-host-network", "use the pod network again"),
 ];
 
 /** The flags as words of a command line. */

@@ -34,7 +34,7 @@ interface Row extends GroupName {
 export function restartCommand(): Command {
   return withTarget(new Command("restart").argument("[group]", GROUP_FORMS), true)
     .addOption(new Option("--all", "all groups of the namespace"))
-    .option("--outdated", "only workloads with pods of another version of redis-ha than the installed one")
+    .option("--outdated", "only workloads with pods of another redis-ha version")
     .option("--created-before <time>", "only workloads with pods from before this time, such as 2030-01-31T12:00:00Z", timeOf)
     .option("-y, --yes", "do not ask")
     .option("--dry-run", "only show the plan")

@@ -25,12 +25,11 @@ export function serveCommand(): Command {
     )
     .addOption(new Option("--watch-namespace <name>", "manage only the groups of this namespace").env("REDIS_HA_WATCH_NAMESPACE"))
     .addOption(
-      new Option(
-        "--handlers-for <namespace>",
-        "run as the separate handlers of this namespace, with their own Lease (set by redis-ha install --separate-handlers)",
-      ).conflicts("watchNamespace"),
+      new Option("--handlers-for <namespace>", "run as this namespace's separate handlers, with their own Lease").conflicts(
+        "watchNamespace",
+      ),
     )
-    .option("--no-rebalance", "never evict a pod to spread its group over nodes and zones; only warn")
+    .option("--no-rebalance", "never evict a pod to spread its group; only warn")
     .option("--watch-secrets", "request a Secret again only after a change (needs the rights to list and watch Secrets)")
     // The port flags have no environment variables. REDIS_HA_WEBHOOK_PORT would collide with the variable that
     // Kubernetes sets automatically for the Service redis-ha-webhook.
@@ -61,12 +60,11 @@ export function serveCommand(): Command {
         .argParser(wholeNumber),
     )
     .addOption(
-      new Option(
-        "--certs-dir <dir>",
-        "use tls.crt and tls.key of this directory (cert-manager), instead of certificates that redis-ha creates",
-      ).env("REDIS_HA_CERTS_DIR"),
+      new Option("--certs-dir <dir>", "use tls.crt and tls.key of this directory, as with cert-manager").env(
+        "REDIS_HA_CERTS_DIR",
+      ),
     )
-    .option("--no-publish-ca", "do not write the caBundle of the webhook configuration (for an installation with Roles only)")
+    .option("--no-publish-ca", "do not write the webhook's caBundle (with Roles only)")
     .addOption(
       new Option("--configuration-name <name>", "name of the MutatingWebhookConfiguration of redis-ha")
         .env("REDIS_HA_CONFIGURATION_NAME")

@@ -41,17 +41,17 @@ function fullestServer({ facts }: GroupView): { readonly used: number; readonly 
 const GAUGES: readonly GroupGauge[] = [
   {
     name: "redis_ha_group_takes_writes",
-    help: "1 if a write works now, 0 if not, also where that is intended. Absent if redis-ha cannot read the server that gets the writes.",
+    help: "1 if a write works now, else 0, also if intended. Absent if the server cannot be read.",
     value: ({ writes }) => writes && Number(writes.accepted),
   },
   {
     name: "redis_ha_group_slow_ratio",
-    help: "The share of the time in which the master lets clients wait for 50 ms or more. 0 unless the Warning MasterSlow stands.",
+    help: "The share of time in which clients wait 50 ms or more. 0 without the Warning MasterSlow.",
     value: (_, { plan }) => (plan?.memory.slow?.said === undefined ? 0 : plan.memory.slow.share),
   },
   {
     name: "redis_ha_group_memory_used_bytes",
-    help: "The memory of the server that is nearest to the limit of its container: the larger of used_memory and used_memory_rss.",
+    help: "The larger of used_memory and used_memory_rss, on the server nearest to its memory limit.",
     value: (_, view) => fullestServer(view)?.used,
   },
   {
@@ -96,7 +96,7 @@ const GAUGES: readonly GroupGauge[] = [
   },
   {
     name: "redis_ha_group_replication_lag_seconds",
-    help: "Seconds since the last acknowledgement of a connected replica: the highest value of all replicas.",
+    help: "The longest time since a connected replica's last acknowledgement.",
     value: ({ lagSeconds }) => lagSeconds,
   },
   {
@@ -116,27 +116,27 @@ const GAUGES: readonly GroupGauge[] = [
   },
   {
     name: "redis_ha_group_master_since_timestamp_seconds",
-    help: "Since when the present master is master, as Unix time.",
+    help: "When the master got its role.",
     value: ({ since }) => (since === undefined ? undefined : Date.parse(since) / 1000),
   },
   {
     name: "redis_ha_group_certificate_expiry_timestamp_seconds",
-    help: "When the certificate in the Secret of a group with TLS expires, as Unix time.",
+    help: "When the certificate in the group's Secret expires.",
     value: (_, { certificateUntil }) => (certificateUntil === undefined ? undefined : certificateUntil / 1000),
   },
   {
     name: "redis_ha_group_survives_node_loss",
-    help: "1 if writes would go on after the loss of any one node, 0 if not. Absent without a master.",
+    help: "1 if writes would go on after the loss of any one node. Absent without a master.",
     value: ({ survival }) => survival && Number(survival.node),
   },
   {
     name: "redis_ha_group_survives_zone_loss",
-    help: "1 if writes would go on after the loss of any one zone, 0 if not. Absent without a master, or with fewer than two zones.",
+    help: "1 if writes would go on after the loss of any one zone. Absent without a master or a second zone.",
     value: ({ survival }) => (survival?.zone === undefined ? undefined : Number(survival.zone)),
   },
   {
     name: "redis_ha_group_guard_armed",
-    help: "1 if the guard of the master is armed, 0 if it is not. Absent if no guard of a master reports.",
+    help: "1 if the master's guard is armed. Absent if it does not report.",
     value: ({ master }, { facts }) => {
       const member = facts?.members.find(({ pod }) => pod.name === master && !pod.orphan);
       const guard = member && ownRedis(member)?.guard;
@@ -145,7 +145,7 @@ const GAUGES: readonly GroupGauge[] = [
   },
   {
     name: "redis_ha_group_archive_recording",
-    help: "1 if a pod stores the writes in the archive, 0 if none does. Absent without an archive, and while restoring or following.",
+    help: "1 if a pod records the archive. Absent without an archive, and while restoring or following.",
     value: ({ mode }, { facts }) => {
       const archive = facts && mode === undefined ? archiveStatus(facts) : undefined;
       return archive && Number(archive.stage === "streaming" && archive.error === undefined);
@@ -153,7 +153,7 @@ const GAUGES: readonly GroupGauge[] = [
   },
   {
     name: "redis_ha_group_archive_restorable_until_timestamp_seconds",
-    help: "Up to when the archive has the writes, as Unix time. Absent while no pod records.",
+    help: "The archive's last restorable time. Absent while no pod records.",
     value: (_, { facts }) => {
       const until = facts && archiveStatus(facts)?.restorableUntil;
       return until && until / 1000;
@@ -166,12 +166,12 @@ const GAUGES: readonly GroupGauge[] = [
   },
   {
     name: "redis_ha_group_restoring",
-    help: "1 while the group has no master because it loads a restore. Absent otherwise.",
+    help: "1 while the group loads a restore. Absent otherwise.",
     value: ({ mode }) => (mode === "restoring" ? 1 : undefined),
   },
   {
     name: "redis_ha_group_following",
-    help: "For a standby or an import: 1 while it can read its source, 0 while it cannot. Absent for other groups.",
+    help: "1 if a standby or import can read its source. Absent for other groups.",
     value: ({ mode }, { facts }) =>
       facts && mode === "following" ? Number(restoreStatus(facts)?.error === undefined) : undefined,
   },
@@ -188,13 +188,13 @@ interface GroupFlag {
 const FLAGS: readonly GroupFlag[] = [
   {
     name: "redis_ha_group_risk",
-    help: "1 for each kind of risk that the group has (node, zone, size, cluster, handlers, webhook, route, control-plane, files, archive, guard). Absent during a rollout.",
+    help: "1 for each risk (node, zone, size, cluster, handlers, webhook, route, control-plane, files, archive, guard). Absent during a rollout.",
     labelNames: ["kind", "level"],
     series: ({ survival }) => (survival?.settled === true ? survival.risks.map(({ kind, level }) => ({ kind, level })) : []),
   },
   {
     name: "redis_ha_group_writes_refused",
-    help: "1 while writes fail and that is not intended (no-master, loading, maxmemory, cannot-save, too-few-replicas, paused, maxclients, not-routed).",
+    help: "1 while writes fail unintentionally (no-master, loading, maxmemory, cannot-save, too-few-replicas, paused, maxclients, not-routed).",
     labelNames: ["cause"],
     series: ({ writes }) => {
       const refusal = refusalOf(writes);
@@ -203,19 +203,19 @@ const FLAGS: readonly GroupFlag[] = [
   },
   {
     name: "redis_ha_group_intended",
-    help: "1 while the group is in a condition that a user has asked for (adopting, stopped, leaving, left).",
+    help: "1 in a requested condition (adopting, stopped, leaving, left).",
     labelNames: ["condition"],
     series: ({ intended }) => (intended === undefined ? [] : [{ condition: intended.condition }]),
   },
   {
     name: "redis_ha_group_warning",
-    help: "1 for each Warning that stands, by its reason (the same word as in Events and in the log).",
+    help: "1 for each current Warning.",
     labelNames: ["reason"],
     series: ({ warnings = [] }) => warnings.map((reason) => ({ reason })),
   },
   {
     name: "redis_ha_group_loss",
-    help: "1 for what the last change of master has lost, and for the last serious loss before it. The level is warning for 15 minutes after a known loss, or a bound of over 5 s.",
+    help: "1 for the last change's answer about lost writes, and for the last serious loss. The level is warning for 15 minutes after WritesLost.",
     labelNames: ["answer", "level"],
     series: (_, { facts, timelines }) =>
       answersToShow({ ...facts?.masterService, changes: timelines }).map(({ text, at, isSerious }) => ({
@@ -225,7 +225,7 @@ const FLAGS: readonly GroupFlag[] = [
   },
   {
     name: "redis_ha_group_oldest_pod_version",
-    help: "1 for the oldest version of redis-ha that injected a pod of the group. redis-ha restart --outdated renews such pods.",
+    help: "1 for the oldest version of redis-ha among the pods.",
     labelNames: ["version"],
     series: (_, { facts }) => {
       const versions = (facts?.members ?? []).flatMap(({ pod }) => (pod.ended || pod.orphan ? [] : (pod.injectedVersion ?? [])));
@@ -240,7 +240,7 @@ export function registerGroupMetrics(registry: Registry, views: () => readonly G
   const registers = [registry];
   const states = new Gauge({
     name: "redis_ha_group_state",
-    help: `1 for the state that the group is in, 0 for the others (${STATES.join(", ")}).`,
+    help: `1 for the current state, 0 for the others (${STATES.join(", ")}).`,
     labelNames: ["namespace", "group", "state"],
     registers,
     // A scrape collects the gauges in the order of their registration. This gauge is the first, so it sets the values

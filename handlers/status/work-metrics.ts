@@ -13,7 +13,7 @@ export const WORK_LABELS: readonly string[] = ["member", "phase"];
 export const WORK_GAUGES: readonly WorkGauge[] = [
   {
     name: "redis_ha_group_work_progressing",
-    help: "For each pod in a phase of long work (save, copy, load, rewrite): 1 while it makes progress, 0 if it stands still.",
+    help: "1 while a pod's phase (save, copy, load, rewrite) makes progress, 0 if it is stuck.",
     value: ({ progressing }) => Number(progressing),
   },
   {

@@ -104,7 +104,7 @@ export const TABLE = {
     parse: (text: string) => dnsLabel(text, CLUSTER_NAME_LENGTH),
     allowed: `a DNS label: lower-case letters, digits and '-', starting with a letter, at most ${CLUSTER_NAME_LENGTH} characters`,
     defaultText: "required",
-    description: "The group's name: pods of one namespace with the same value make one group. This annotation alone is enough.",
+    description: "The group's name. Pods of one namespace with the same value form a group.",
   },
   role: {
     key: ANNOTATION.role,
@@ -114,8 +114,7 @@ export const TABLE = {
     parse: oneOf("auto", "master", "replica", "sentinel"),
     allowed: "auto, master, replica or sentinel",
     ...defaultsTo("auto"),
-    description:
-      "master: the preferred first master; replica: never preferred; sentinel: this pod is a sentinel and no Redis server.",
+    description: "Needed only in a group of [several Deployments](sizing.md#separate-deployments-for-sentinels-and-replicas).",
   },
   sentinel: {
     key: ANNOTATION.sentinel,
@@ -125,7 +124,7 @@ export const TABLE = {
     parse: oneOf("sidecar", "none"),
     allowed: "sidecar or none",
     defaultText: "sidecar for role auto, none for role master and replica",
-    description: "Whether each redis pod runs a sentinel beside it, or the group has sentinels of its own (role sentinel).",
+    description: "Whether a Redis pod also runs a sentinel.",
   },
   replicas: {
     key: ANNOTATION.replicas,
@@ -134,9 +133,9 @@ export const TABLE = {
     readFrom: "annotation",
     parse: wholeNumber(2, 100),
     allowed: "a whole number from 2 to 100",
-    defaultText: "the number of the Deployment or StatefulSet",
+    defaultText: "the workload's own number",
     description:
-      "The workload gets this number of pods instead of 1, also when its manifest or chart is applied once again. 0 and larger numbers stay, but a change of this annotation resizes a running group.",
+      "The number of pods. Changing it resizes the group. It overrides `replicas: 1` in a manifest, but no other number.",
   },
   quorum: {
     key: ANNOTATION.quorum,
@@ -146,8 +145,7 @@ export const TABLE = {
     parse: wholeNumber(1, 1_000),
     allowed: "a whole number from 1 to 1000",
     defaultText: "more than half of the sentinels; 2 in a group of one pod",
-    description:
-      "How many sentinels must find a silent master down before a failover starts. redis-ha replaces a master whose process has certainly ended without waiting for them.",
+    description: "How many sentinels must report a silent master as down before a failover.",
   },
   downAfter: {
     key: ANNOTATION.downAfter,
@@ -157,8 +155,7 @@ export const TABLE = {
     parse: duration(DOWN_AFTER_FLOOR_MS),
     allowed: `a duration of at least 2s, ${DURATION} (below 2s stock Sentinel takes a new, healthy master for down and fails over again and again)`,
     ...defaultsTo(DOWN_AFTER_DEFAULT_MS, formatDuration(DOWN_AFTER_DEFAULT_MS)),
-    description:
-      "How long a master may be silent before Sentinel reports it as down. A master whose process has certainly ended is replaced at once.",
+    description: "How long a master may be silent before Sentinel reports it as down. A crash is noticed at once.",
   },
   guard: {
     key: ANNOTATION.guard,
@@ -168,8 +165,7 @@ export const TABLE = {
     parse: oneOf("enabled", "disabled"),
     allowed: "enabled or disabled",
     defaultText: "enabled; disabled if down-after is not the default",
-    description:
-      "With the guard, a lost or stopped master is replaced after about 1s, and a busy master only after 30s. The guard needs a sentinel in the same pod.",
+    description: "The [guard](guard.md) replaces a lost master sooner, and a busy one later.",
   },
   failoverTimeout: {
     key: ANNOTATION.failoverTimeout,
@@ -179,7 +175,7 @@ export const TABLE = {
     parse: duration(FAILOVER_TIMEOUT_FLOOR_MS),
     allowed: `a duration of at least 1s, ${DURATION}`,
     ...defaultsTo(FAILOVER_TIMEOUT_DEFAULT_MS, formatDuration(FAILOVER_TIMEOUT_DEFAULT_MS)),
-    description: "Sentinel's failover-timeout; a failed failover is tried again after twice this time.",
+    description: "A failed failover is tried again after twice this time.",
   },
   parallelSyncs: {
     key: ANNOTATION.parallelSyncs,
@@ -189,7 +185,7 @@ export const TABLE = {
     parse: wholeNumber(1, 1_000),
     allowed: "a whole number from 1 to 1000",
     defaultText: "all replicas at once",
-    description: "How many replicas may load the new master's data at the same time after a failover.",
+    description: "How many replicas may sync at once after a failover.",
   },
   durability: {
     key: ANNOTATION.durability,
@@ -199,8 +195,7 @@ export const TABLE = {
     parse: oneOf("asynchronous", "replicated"),
     allowed: "asynchronous or replicated",
     ...defaultsTo("asynchronous"),
-    description:
-      "replicated: the master accepts writes only while enough replicas have reported within the last second: at least one, and in larger groups as many as min-replicas-to-write (docs/promise.md).",
+    description: "With `replicated`, writes need [a replica that has just reported](promise.md#replicated-durability).",
   },
   minReplicasToWrite: {
     key: ANNOTATION.minReplicasToWrite,
@@ -209,10 +204,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: wholeNumber(0, 1_000),
     allowed: "a whole number from 0 to 1000",
-    defaultText:
-      "by the number of redis pods: 0 for 1 or 2, 1 for 3 or 4, 2 for 5 or 6, and so on; at least 1 when durability is replicated",
-    description:
-      "How many replicas must be attached for the master to take writes. With the default a master that is cut off with a minority of the pods stops taking writes.",
+    defaultText: "half of the other Redis pods, rounded down; at least 1 when durability is replicated",
+    description: "How many replicas the master needs to accept writes. The default stops a master in a minority.",
   },
   minReplicasMaxLag: {
     key: ANNOTATION.minReplicasMaxLag,
@@ -224,7 +217,7 @@ export const TABLE = {
     allowed: "whole seconds, such as 10s, or a bare number of seconds as in redis.conf; at least 1s",
     defaultText: `down-after less 2s, from ${MAX_LAG_FLOOR_S}s to ${MAX_LAG_CEILING_S}s; ${MAX_LAG_REPLICATED_S}s when durability is replicated`,
     description:
-      "A replica that was silent for longer does not count for min-replicas-to-write. By default a master that was cut off stops taking writes before another master can be promoted.",
+      "A replica that is silent for longer does not count. An armed guard [raises the default](guard.md#slow-commands).",
   },
   container: {
     key: ANNOTATION.container,
@@ -233,8 +226,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: containerName,
     allowed: "the name of a container of the pod",
-    defaultText: "the only container, or the one whose name, command, port or image shows redis or valkey",
-    description: "Which container runs Redis (or Sentinel, for role sentinel).",
+    defaultText: "the only one, or the one that looks like Redis or Valkey",
+    description: "The container that runs Redis, or Sentinel.",
   },
   port: {
     key: ANNOTATION.port,
@@ -256,7 +249,7 @@ export const TABLE = {
     parse: parseAuth,
     allowed: "generated, none, container, or secret:NAME/KEY (a Secret of the same namespace)",
     ...defaultsTo({ kind: "generated" }, "generated: a random password in the Secret CLUSTER-redis-ha"),
-    description: "The password of clients, replicas and sentinels. container: the one that the container itself sets, if any.",
+    description: "The group's [password](password.md). `container` uses the one that your container sets, if any.",
   },
   authOptional: {
     key: ANNOTATION.authOptional,
@@ -266,8 +259,7 @@ export const TABLE = {
     parse: oneOf("true", "false"),
     allowed: "true or false",
     ...defaultsTo("false"),
-    description:
-      "true: the group has its password, but still lets everybody in. A running group gains or loses a password through this state (docs/password.md).",
+    description: "Lets everybody in while you [add or remove a password](password.md#add-a-password-to-a-running-group).",
   },
   users: {
     key: ANNOTATION.users,
@@ -278,7 +270,7 @@ export const TABLE = {
     allowed: "shared or separate",
     ...defaultsTo("shared"),
     description:
-      "separate: redis-ha, sentinels and replicas have their own users. Applications keep their password but cannot change replication, users or modules, or stop a server (docs/password.md).",
+      "`separate` takes [administrative commands](password.md#separate-users-for-applications) away from applications.",
   },
   usersFrom: {
     key: ANNOTATION.usersFrom,
@@ -288,8 +280,7 @@ export const TABLE = {
     parse: secretOf,
     allowed: `secret:NAME (a Secret of the same namespace with the key ${USERS_FILE}, in the format of a Redis ACL file)`,
     defaultText: "no more users",
-    description:
-      "More users for applications, each with a password and ACL rules. Changes of the Secret apply while the group runs (docs/password.md).",
+    description: "[A user for each application](password.md#a-user-for-each-application). Changes need no restart.",
   },
   masterService: {
     key: ANNOTATION.masterService,
@@ -299,8 +290,7 @@ export const TABLE = {
     parse: (text: string) => dnsLabel(text, 63),
     allowed: "the name of a Service of the same namespace",
     defaultText: "CLUSTER-master",
-    description:
-      "An existing Service that becomes the master Service, so that clients keep its name. redis-ha restores its selector when the group ends.",
+    description: "Your Service that becomes [the master Service](#the-master-service).",
   },
   masterName: {
     key: ANNOTATION.masterName,
@@ -311,7 +301,7 @@ export const TABLE = {
     allowed: "1 to 63 letters, digits, - or _",
     defaultText: "NAMESPACE.CLUSTER",
     description:
-      "The name of the group in Sentinel, for clients that connect through Sentinel with a fixed name such as mymaster (docs/clients.md). It cannot change while the group runs.",
+      "The name for [clients of Sentinel](clients.md#applications-that-connect-through-sentinel). It cannot change while the group runs.",
   },
   promotion: {
     key: ANNOTATION.promotion,
@@ -321,8 +311,7 @@ export const TABLE = {
     parse: oneOf("direct", "sentinel"),
     allowed: "direct or sentinel",
     ...defaultsTo("direct"),
-    description:
-      "direct: promote with the sentinels' votes, also if they refuse our hello; sentinel: let Sentinel choose and promote.",
+    description: "Who chooses and promotes a replica: redis-ha with the sentinels' votes, or Sentinel itself.",
   },
   recovery: {
     key: ANNOTATION.recovery,
@@ -332,7 +321,7 @@ export const TABLE = {
     parse: oneOf("auto", "manual"),
     allowed: "auto or manual",
     ...defaultsTo("auto"),
-    description: "After all pods were down: choose a master by its data, or halt until a person decides.",
+    description: "Who chooses the master [after all pods were down](recovery.md): redis-ha, or you.",
   },
   recoveryWait: {
     key: ANNOTATION.recoveryWait,
@@ -342,8 +331,7 @@ export const TABLE = {
     parse: duration(0),
     allowed: `a duration, ${DURATION}`,
     ...defaultsTo(RECOVERY_WAIT_DEFAULT_MS, formatDuration(RECOVERY_WAIT_DEFAULT_MS)),
-    description:
-      "How long a recovery waits for missing pods. Unless you set it, the wait for the last master's PVC has no limit.",
+    description: "How long a recovery waits for missing pods. By default, the last master's PVC has no limit.",
   },
   priority: {
     key: ANNOTATION.priority,
@@ -354,7 +342,7 @@ export const TABLE = {
     allowed: "a whole number from 0 to 2147483647",
     defaultText: "the user's replica-priority (100)",
     description:
-      "replica-priority: Sentinel prefers the lowest; redis-ha compares it only between equally good replicas. 0: never chosen in a failover or switchover. The first start and a recovery after an outage ignore it.",
+      "The lowest wins among equally good replicas; Sentinel compares it first. A pod with 0 becomes the master only in a first start or a recovery.",
   },
   networkPolicy: {
     key: ANNOTATION.networkPolicy,
@@ -364,8 +352,7 @@ export const TABLE = {
     parse: oneOf("auto", "none", "namespace", "labelled"),
     allowed: "auto, none, namespace or labelled",
     ...defaultsTo("auto"),
-    description:
-      "auto allows the traffic of the group and of redis-ha where your NetworkPolicies isolate the pods. namespace and labelled also admit clients: the namespace's pods that are in no group, or those with redis-ha.io/client: CLUSTER.",
+    description: "Which [NetworkPolicies](#network-access) redis-ha creates.",
   },
   disruptionBudget: {
     key: ANNOTATION.disruptionBudget,
@@ -375,8 +362,7 @@ export const TABLE = {
     parse: (text: string) => (text === "none" ? text : wholeNumber(1, 1_000)(text)),
     allowed: "a whole number from 1 to 1000, or none (0 would hold up every drain for ever)",
     ...defaultsTo(1),
-    description:
-      "How many redis pods of the group may be evicted at a time (a PodDisruptionBudget). redis-ha creates none if one of your budgets selects these pods (docs/production.md).",
+    description: "How many Redis pods may be evicted at once. Your own PodDisruptionBudget takes precedence.",
   },
   spread: {
     key: ANNOTATION.spread,
@@ -387,7 +373,7 @@ export const TABLE = {
     allowed: "prefer, require or none",
     ...defaultsTo("prefer"),
     description:
-      "Spreads the group's pods over nodes, then zones. prefer: if possible; require: a pod waits for a node that keeps the spread even; none: also evicts no crowded pod. A pod's own spread constraints or podAntiAffinity stay.",
+      "[Spreads the pods](production.md#rebalancing) over nodes, then zones. Your own spread constraints or `podAntiAffinity` stay.",
   },
   injectedResources: {
     key: ANNOTATION.injectedResources,
@@ -396,9 +382,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: parseResources,
     allowed: "a list of at most 16 resources and quantities, such as cpu=100m,memory=128Mi",
-    defaultText: "small requests and memory limits; a CPU limit only if all other containers of the pod have one",
-    description:
-      "The requests and limits of each container that redis-ha adds to the pod, for namespaces whose LimitRange or ResourceQuota refuses the defaults.",
+    defaultText: "small requests and memory limits",
+    description: "The requests and limits of each added container.",
   },
   exporter: {
     key: ANNOTATION.exporter,
@@ -408,8 +393,7 @@ export const TABLE = {
     parse: oneOf("true", "false"),
     allowed: "true or false",
     ...defaultsTo("false"),
-    description:
-      "true: each redis pod runs redis_exporter, which serves Prometheus metrics on port 9121. It gets the group's password and certificate (docs/monitoring.md).",
+    description: "Adds [redis_exporter](monitoring.md#add-redis_exporter) to each Redis pod.",
   },
   expose: {
     key: ANNOTATION.expose,
@@ -419,8 +403,7 @@ export const TABLE = {
     parse: oneOf("none", "NodePort", "LoadBalancer"),
     allowed: "none, NodePort or LoadBalancer",
     ...defaultsTo("none"),
-    description:
-      "The type of the master Service, for clients outside of the cluster; they connect to it and cannot use the sentinels (docs/clients.md#clients-outside-the-cluster).",
+    description: "The type of the master Service, for [outside clients](clients.md#clients-outside-the-cluster).",
   },
   tls: {
     key: ANNOTATION.tls,
@@ -430,8 +413,7 @@ export const TABLE = {
     parse: secretOf,
     allowed: "secret:NAME (a Secret of the same namespace with the keys tls.crt, tls.key and ca.crt, as cert-manager makes it)",
     defaultText: "no TLS",
-    description:
-      "Clients, replication and sentinels use only TLS, on the same ports. The group loads a renewed certificate while it runs (docs/tls.md).",
+    description: "All connections use only [TLS](tls.md), on the same ports.",
   },
   adoption: {
     key: ANNOTATION.adoption,
@@ -440,9 +422,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: oneOf("copy", "restart", "start-empty"),
     allowed: "copy, restart or start-empty",
-    defaultText: "the webhook sets copy, or restart where no second pod can start beside it",
-    description:
-      "How a running plain Redis becomes a group. copy: a new pod copies its data. restart: it restarts on its volume. start-empty: its data in memory is given up (docs/adoption.md).",
+    defaultText: "copy, or restart if no second pod can start",
+    description: "[How a running Redis becomes a group](adoption.md#set-ups).",
   },
   emptyDir: {
     key: ANNOTATION.emptyDir,
@@ -452,7 +433,7 @@ export const TABLE = {
     parse: volumeNames,
     allowed: "up to 8 names of volumes, with commas",
     defaultText: "none",
-    description: "Each pod gets an emptyDir instead of these volumes, so their data ends with the last pod (docs/adoption.md).",
+    description: "Replaces these volumes with an emptyDir, so their data ends with the last pod.",
   },
   claimPerPod: {
     key: ANNOTATION.claimPerPod,
@@ -461,9 +442,8 @@ export const TABLE = {
     readFrom: "annotation",
     parse: volumeName,
     allowed: "the name of a volume",
-    defaultText: "the webhook sets it when it adopts a plain Redis",
-    description:
-      "The pods get a PVC each instead of this shared data volume: a hostPath, an nfs volume, or the one PVC of a StatefulSet (docs/adoption.md).",
+    defaultText: "set by an adoption",
+    description: "Replaces a shared `hostPath`, `nfs` volume or StatefulSet's PVC with [a PVC per pod](adoption.md#volumes).",
   },
   claimSize: {
     key: ANNOTATION.claimSize,
@@ -473,7 +453,7 @@ export const TABLE = {
     parse: storageSize,
     allowed: "a size such as 500Mi or 8Gi",
     defaultText: "the size of the template's PVC",
-    description: "The size of the PVCs that redis-ha makes for the pods. A larger value enlarges them.",
+    description: "The size of these PVCs. A larger value enlarges them.",
   },
   claimClass: {
     key: ANNOTATION.claimClass,
@@ -483,7 +463,7 @@ export const TABLE = {
     parse: storageClassName,
     allowed: "the name of a storage class",
     defaultText: "the class of a provisioned PVC, or else the cluster's default",
-    description: "The storage class of new PVCs that redis-ha makes for the pods.",
+    description: "The storage class of new ones.",
   },
   archive: {
     key: ANNOTATION.archive,
@@ -494,7 +474,7 @@ export const TABLE = {
     problem: (text: string) => problemOf(readStore(text)),
     allowed: "s3://BUCKET/PATH, with options such as ?endpoint=https://HOST&region=NAME",
     defaultText: "no archive",
-    description: "Stores every write there. A group without data restores itself from it (docs/archive.md).",
+    description: "Records every write in this [archive](archive.md).",
   },
   archiveSecret: {
     key: ANNOTATION.archiveSecret,
@@ -526,7 +506,7 @@ export const TABLE = {
     problem: (text: string) => problemOf(readSourceLocation(text)),
     allowed: "s3://BUCKET/PATH, redis://HOST:PORT or rediss://HOST:PORT",
     defaultText: "a new group is empty",
-    description: "A new group starts as a clone of this archive, or follows this Redis until redis-ha promote.",
+    description: "A new group clones this archive, or follows this Redis until you promote it.",
   },
   fromSecret: {
     key: ANNOTATION.fromSecret,
@@ -556,7 +536,7 @@ export const TABLE = {
     parse: oneOf("true", "false"),
     allowed: "true or false",
     ...defaultsTo("false"),
-    description: "true: a read-only standby that follows the archive until redis-ha promote.",
+    description: "Makes the group a read-only standby until you promote it.",
   },
 } as const satisfies Record<keyof typeof ANNOTATION, AnnotationRow<unknown>>;
 

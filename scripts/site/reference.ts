@@ -57,7 +57,7 @@ function commands(): string {
       Object.values(EXIT).map((exit) => [String(exit), EXIT_MEANING[exit]]),
     ),
     "## Global flags",
-    "They may stand before or after a command that uses them. [The command line](../command-line.md) explains logins and proxies. `redis-ha COMMAND --help` lists all flags of a command.",
+    "Put them before or after the command.",
     table(["flag", "meaning"], shared),
     "## Flags of several commands",
     ...[...Map.groupBy(repeated, (row) => usersOf(row).map(code).join(", "))].flatMap(([names, rows]) => [
@@ -79,7 +79,7 @@ function metrics(): string {
   });
   return page(
     "Metrics",
-    "The pods of redis-ha serve these at `/metrics`. The [runbooks](../runbooks.md) explain the alerts.",
+    "The pods of redis-ha serve these at `/metrics`. Timestamps are Unix time. The [runbooks](../runbooks.md) explain the alerts.",
     table(["name", "type", "labels", "meaning"], rows.sort()),
   );
 }
