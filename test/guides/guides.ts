@@ -4,7 +4,7 @@
 export const GUIDES = [
   "README.md",
   "docs/quickstart.md",
-  "docs/scaling.md",
+  "docs/sizing.md",
   "docs/adoption.md",
   "docs/from-sentinel.md",
   "docs/monitoring.md",
