@@ -289,6 +289,9 @@ export const lostForMs = (facts: GroupFacts, lostAt: number | undefined): number
 export const hasReplid = (redis: RedisUp, replid: string | undefined): boolean =>
   redis.replid === replid || redis.replid2 === replid;
 
+/** Whether the server's guard keeps it out of elections. */
+export const isKeptOut = (redis: RedisUp | undefined): boolean => (redis?.guard?.standing ?? "good") !== "good";
+
 /** Whether this server was the master until its guard made it wait. The report can outlast the wait by a second. */
 export const hasResigned = (redis: RedisUp | undefined): boolean =>
   redis?.guard?.standing === "resigned" && redis.master?.port === PLACEHOLDER.port;

@@ -84,7 +84,9 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
     law: "a failover passes over a replica that copies",
     needs: "guard",
     plan: "master-cut-off-while-replicas-copy.json",
-    changes: [change(LOST_MASTER, 'if (standing === "good") return true;', 'if (standing !== "cut-off") return true;')],
+    changes: [
+      change(LOST_MASTER, "if (!isKeptOut(redis)) return true;", 'if (redis.guard?.standing !== "cut-off") return true;'),
+    ],
   },
   {
     name: "the priority returns as soon as the link is up",

@@ -29,11 +29,12 @@ export function rankForRecovery(servers: readonly RedisMember[], record: MasterR
       Number(!one.member.pod.terminating),
     ];
   };
-  return [...servers].sort((a, b) => {
-    const [left, right] = [grade(a), grade(b)];
+  const graded = servers.map((server) => ({ server, grades: grade(server) }));
+  graded.sort(({ server: a, grades: left }, { server: b, grades: right }) => {
     const difference = left.map((_, index) => (right[index] ?? 0) - (left[index] ?? 0)).find((one) => one !== 0);
     return difference ?? (a.member.pod.name < b.member.pod.name ? -1 : 1);
   });
+  return graded.map(({ server }) => server);
 }
 
 /**

@@ -79,7 +79,7 @@ function isWorthWaiting({ facts, memory }: Context, lost: LostMaster, master: Me
   const isSilent = master.redis?.state === "timeout" && master.sentinel?.state === "timeout";
   const isPodLost = pod.terminating || pod.ended || pod.orphan || pod.nodeLost !== undefined || isSilent;
   const isLastMaster = pod.uid === record.uid && pod.uid === (memory.master?.uid ?? record.uid);
-  if (isPodLost || !isLastMaster || lost.way === "resume" || begun.length > 0 || facts.hint !== undefined) return false;
+  if (isPodLost || !isLastMaster || lost.steppedDown !== undefined || begun.length > 0 || facts.hint !== undefined) return false;
   // Without a replica that a failover could promote, the policy `recover` compares the files.
   if (!facts.members.some((member) => member !== master && mayHaveCopy(member, replid))) return false;
   const progressAt = Math.max(memory.lostAt ?? facts.at, memory.progress?.get(pod.uid)?.at ?? 0);

@@ -55,7 +55,7 @@ export const failover: Policy = (context): Step => {
   if (partitioned !== undefined) return partitioned;
   const [chosen] = candidates;
   // The policy `resume` has said why a master that has stepped down waits.
-  if (why === undefined) return lost.way === "resume" ? NOTHING : unproven(context, found.member, found.address, chosen);
+  if (why === undefined) return lost.steppedDown !== undefined ? NOTHING : unproven(context, found.member, found.address, chosen);
   if (!facts.leading) return { actions: [], state: "masterless" };
   if (chosen === undefined) return waitForLastHistory(facts, found.member); // or `recover` decides
   const votes = votesNeeded(context, found.address, chosen);

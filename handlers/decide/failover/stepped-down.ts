@@ -6,6 +6,7 @@
 import { ADVICE } from "../../../model/advice/catalogue.ts";
 import type { GroupFacts, MemberFact } from "../../../model/facts.ts";
 import {
+  isKeptOut,
   livingMajority,
   monitoring,
   nameOf,
@@ -44,7 +45,7 @@ export const resume: Policy = (context): Step => {
 
 /** Says why a silent master is not replaced, if the guards keep replicas out of the election. */
 export function waitForLastHistory(facts: GroupFacts, master: MemberFact | undefined): Step {
-  const out = facts.members.filter((member) => (ownRedis(member)?.guard?.standing ?? "good") !== "good");
+  const out = facts.members.filter((member) => isKeptOut(ownRedis(member)));
   if (master?.redis?.state !== "timeout" || out.length === 0) return NOTHING;
   const { name } = master.pod;
   const message =

@@ -6,6 +6,7 @@ import type { GroupFacts, MasterRecord, MemberFact } from "../../../model/facts.
 import {
   hasReplid,
   hasResigned,
+  isKeptOut,
   ownRedis,
   type RedisMember,
   redisUp,
@@ -28,13 +29,12 @@ export interface LostMaster {
   /** the replicas that followed it until its end, and cannot have missed a master or a full sync */
   readonly electable: readonly RedisMember[];
   /**
-   * The first that applies:
-   * - "resume": it has only stepped down.
+   * How it is replaced, unless it has only stepped down. The first that applies:
    * - "election": Sentinel chooses a successor, or has just done so.
    * - "failover": a replica is known to have its data.
    * - "recovery": the files of the servers must be compared.
    */
-  readonly way: "resume" | "election" | "failover" | "recovery";
+  readonly way: "election" | "failover" | "recovery";
 }
 
 /** Returns undefined if the group has a master, or has never had one. */
@@ -50,8 +50,8 @@ export function lostMasterOf(context: Context): LostMaster | undefined {
   const overrulesGuards = steppedDown === undefined && isNamedHistory(context, record, replid);
   const electable = fitForFailover(facts, replid, memory.lostAt).filter((one) => mayBeElected(one, memory, overrulesGuards));
   const byData = replid !== "" && electable.length > 0 ? "failover" : "recovery";
-  const bySentinel = sentinelElecting(facts) || facts.hint !== undefined ? "election" : byData;
-  return { record, replid, begun, steppedDown, electable, way: steppedDown === undefined ? bySentinel : "resume" };
+  const way = sentinelElecting(facts) || facts.hint !== undefined ? "election" : byData;
+  return { record, replid, begun, steppedDown, electable, way };
 }
 
 /**
@@ -78,9 +78,9 @@ function begunPromotions(facts: GroupFacts, replid: string): RedisMember[] {
 }
 
 function mayBeElected({ redis }: RedisMember, { master }: Memory, overrulesGuards: boolean): boolean {
-  const standing = redis.guard?.standing ?? "good";
-  if (standing === "good") return true;
+  if (!isKeptOut(redis)) return true;
   if (!overrulesGuards) return false;
+  const standing = redis.guard?.standing;
   if (standing === "cut-off" || standing === "resigned") return true;
   // A guard's report can be a second old. The offset shows whether the full sync has been completed meanwhile.
   return master?.replid === redis.replid && master.offset !== undefined && redis.offset >= master.offset;

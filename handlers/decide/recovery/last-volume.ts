@@ -8,7 +8,7 @@ import { toChoose, toPreview } from "../promotion/choice.ts";
 import { lostMasterOf } from "../promotion/lost-master.ts";
 import { lastVolume, type RankedOutage } from "./outage.ts";
 import { areRestoredTogether } from "./put-back.ts";
-import { readyWhileWaiting } from "./ready-while-waiting.ts";
+import { withReadyPods } from "./ready-while-waiting.ts";
 
 /** Whether the group waits for the last master's volume without a time limit. */
 export function needsLastVolume(ranked: RankedOutage): boolean {
@@ -37,7 +37,5 @@ export function haltForLastVolume(ranked: RankedOutage): Step | undefined {
     `${lastVolume(record)} may have the newest data, and no server runs on it. The group starts by itself when one does: ` +
     `${ADVICE.findMissingPods(facts.group).text}. It uses the best other data when you delete that PVC. ` +
     `${toPreview(facts, name)}. To give up all data but that of ${name}: ${toChoose(facts, name)}`;
-  const step = halted(facts, REASON.HaltedDataMissing, message);
-  // A StatefulSet may create the pod of that volume only after these pods are Ready.
-  return { ...step, actions: [...step.actions, ...up.flatMap(readyWhileWaiting)] };
+  return withReadyPods(halted(facts, REASON.HaltedDataMissing, message), up);
 }

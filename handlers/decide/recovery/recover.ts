@@ -45,7 +45,7 @@ import { startCandidateOf } from "./first-data-sources.ts";
 import { haltForLastVolume, needsLastVolume } from "./last-volume.ts";
 import { awaitedClaim, plainPodIsCurrent } from "./newest-claim.ts";
 import { lastVolume, perhapsEmptied, type RankedOutage, rankOutage, type TotalOutage } from "./outage.ts";
-import { readyWhileWaiting } from "./ready-while-waiting.ts";
+import { readyWhileWaiting, withReadyPods } from "./ready-while-waiting.ts";
 import { isRestoreDisputed } from "./replaced-claims.ts";
 import { howStartedOver } from "./start-over.ts";
 
@@ -63,7 +63,7 @@ const mayHaveFiles = (member: MemberFact): boolean =>
 export const recover: Policy = (context): Step => {
   const { facts } = context;
   const lost = facts.leading ? lostMasterOf(context) : undefined;
-  if (lost === undefined || lost.way === "resume" || lost.way === "election") return NOTHING;
+  if (lost === undefined || lost.steppedDown !== undefined || lost.way === "election") return NOTHING;
   const { record } = lost;
   const silent = silentMaster(context, record);
   if (silent !== undefined) return waitForSilentMaster(context, silent);
@@ -221,8 +221,7 @@ function haltIfScaledDown({ facts, memory, up }: RankedOutage): Step | undefined
   }
   const step = halted(facts, REASON.HaltedScaledDown, unstartedMessage(facts, unstarted));
   return {
-    ...step,
-    actions: [...step.actions, ...up.flatMap(readyWhileWaiting)],
+    ...withReadyPods(step, up),
     // The wait for that volume begins when the workload is scaled up. Otherwise it would be over before the pod starts.
     memory: { ableToChoose: { since: facts.at, missingSince: undefined } },
   };
@@ -269,8 +268,7 @@ function haltIfDataIsMissing(ranked: RankedOutage): Step | undefined {
     REASON.HaltedDataMissing,
     `${found}, and ${missingData}. Bring the data back. ${toPreview(facts, best.member.pod.name)}. To give up that data, and start with an empty master: ${toChoose(facts, best.member.pod.name)}`,
   );
-  // A StatefulSet may create the pod with the data only after these pods are Ready.
-  const step = { ...haltStep, actions: [...haltStep.actions, ...up.flatMap(readyWhileWaiting)] };
+  const step = withReadyPods(haltStep, up);
   // A restore would overwrite data that is still there, and that may be newer than the archive.
   return missing.some(mayHoldKeys) || up.some(hasUnloadedFiles)
     ? step
@@ -288,7 +286,7 @@ function haltIfPerhapsEmptied(ranked: RankedOutage): Step | undefined {
     `the last master's RDB file on ${last} has no keys, and ${other} has older data with keys. ` +
       `${toPreview(facts, last)}. If clients have deleted these keys, discard them and start empty: ${toChoose(facts, last)} ; or to bring them back: ${toChoose(facts, other)}`,
   );
-  return { ...step, actions: [...step.actions, ...up.flatMap(readyWhileWaiting)] };
+  return withReadyPods(step, up);
 }
 
 /** A StatefulSet could not create its next pod while this one did not start. That pod's files may be intact. */

@@ -10,7 +10,7 @@ import { type Context, halted, type Step, waiting } from "../policy.ts";
 import { toChoose, toPreview } from "../promotion/choice.ts";
 import { knownPool } from "./newest-claim.ts";
 import { hasFilesPutBack, joinedAt, wasStopped } from "./put-back.ts";
-import { readyWhileWaiting } from "./ready-while-waiting.ts";
+import { readyWhileWaiting, withReadyPods } from "./ready-while-waiting.ts";
 import { haveAllRestarted } from "./replaced-claims.ts";
 
 const volumesOf = (members: readonly MemberFact[]): string[] => members.flatMap(({ pod }) => pod.volume ?? []);
@@ -92,6 +92,5 @@ export function keepAsking(facts: GroupFacts): Step | undefined {
   const message =
     `nobody has chosen the data to start with, and the PVC ${listed(unread)} cannot be read now. Let a pod start on it. ` +
     `${toPreview(facts)}. To give up the data of all other pods: ${toChoose(facts)}`;
-  const step = halted(facts, REASON.HaltedSourcesDiffer, message);
-  return { ...step, actions: [...step.actions, ...redisUp(facts).flatMap(readyWhileWaiting)] };
+  return withReadyPods(halted(facts, REASON.HaltedSourcesDiffer, message), redisUp(facts));
 }

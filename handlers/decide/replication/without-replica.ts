@@ -68,9 +68,8 @@ function couldBeElected(member: MemberFact, master: RedisUp): boolean {
   const redis = ownRedis(member);
   if (redis === undefined) return !isNotRunning(member);
   if (redis.priority !== 0 || redis.linkUp) return true;
-  const hasNeverFollowed = hasNeverReplicated(redis);
   const awaitsCopy = master.replicas.some((listed) => !listed.online && sameAddress(listed, addressOf(member)));
-  return !(hasNeverFollowed || awaitsCopy || redis.guard?.standing === "copying");
+  return !(hasNeverReplicated(redis) || awaitsCopy || redis.guard?.standing === "copying");
 }
 
 /** Every server starts with priority 0. A refused connection alone is no proof, because a firewall can refuse too. */

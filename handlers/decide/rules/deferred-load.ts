@@ -4,6 +4,7 @@
  */
 import type { GroupFacts, MemberFact, RedisUp } from "../../../model/facts.ts";
 import { hasNeverReplicated, lastAnswer } from "../../../model/members.ts";
+import { NO_OFFSET } from "../data/position.ts";
 
 /** The termination message of a server that has ended for this reason. */
 export const RESTARTS_TO_LOAD = "restarting to load the data files";
@@ -12,7 +13,7 @@ export const RESTARTS_TO_LOAD = "restarting to load the data files";
 export function hasDeferredLoad(redis: RedisUp | undefined): boolean {
   if (redis?.report?.deferred !== true || redis.role !== "replica") return false;
   // A demoted master also says that its link was never up, but it has an offset.
-  return redis.keys === 0 && hasNeverReplicated(redis) && redis.offset <= 1;
+  return redis.keys === 0 && hasNeverReplicated(redis) && redis.offset <= NO_OFFSET;
 }
 
 /** Whether such a server has ended, and its container is about to start again. */

@@ -1,5 +1,5 @@
 /** Computes the replica-priority of each replica from named reasons, each of which ends by itself (docs/design/failover.md). Pure. */
-import { masterMayBeChanging, type RedisMember, redisUp, sentinelElecting } from "../../../model/members.ts";
+import { isKeptOut, masterMayBeChanging, type RedisMember, redisUp, sentinelElecting } from "../../../model/members.ts";
 import type { Action } from "../../../model/plan.ts";
 import { LAST_PRIORITY } from "../../../model/servers/announcement.ts";
 import { hasCaughtUp } from "../../../model/servers/caught-up.ts";
@@ -17,14 +17,11 @@ import { priorityOf } from "../promotion/successor.ts";
  */
 type Reason = "awaited-master" | "guard" | "behind" | "announcement";
 
-function reasonOf(context: Context, one: RedisMember): Reason | undefined {
-  const { facts, found, memory } = context;
-  const { redis } = one;
-  const isElectable = lostMasterOf(context)?.electable.some(({ member }) => member === one.member) === true;
+function reasonOf({ facts, found, memory }: Context, { redis }: RedisMember, isElectable: boolean): Reason | undefined {
   if (memory.awaitsRestart === true && isElectable) return "awaited-master";
   if ((redis.priority ?? 0) >= LAST_PRIORITY)
     return found.kind !== "confirmed" || sentinelElecting(facts) ? "announcement" : undefined;
-  if ((redis.guard?.standing ?? "good") !== "good") return "guard";
+  if (isKeptOut(redis)) return "guard";
   if (found.kind !== "confirmed") return isElectable ? undefined : "behind";
   const hasWrites = hasCopy(redis, found.address) && hasCaughtUp(memory.offsets, redis, found.redis) === true;
   return hasWrites && !masterMayBeChanging(facts) && !sentinelElecting(facts) ? undefined : "behind";
@@ -32,12 +29,14 @@ function reasonOf(context: Context, one: RedisMember): Reason | undefined {
 
 /** The other reasons have lowered the priority where they arose, because no round would be quick enough. */
 export function priorityChanges(context: Context): Action[] {
-  return (context.facts.leading ? redisUp(context.facts) : []).flatMap((one): Action[] => {
+  if (!context.facts.leading) return [];
+  const electable = new Set(lostMasterOf(context)?.electable.map(({ member }) => member));
+  return redisUp(context.facts).flatMap((one): Action[] => {
     const { priority } = one.redis;
     const isLowered = priority === 0 || (priority ?? 0) >= LAST_PRIORITY;
     // A priority that a user has set at run time stays.
     if (!isLowered && context.memory.awaitsRestart !== true) return [];
-    const reason = reasonOf(context, one);
+    const reason = reasonOf(context, one, electable.has(one.member));
     const wanted = reason === "awaited-master" ? 0 : reason === undefined && isLowered ? priorityOf(one.member) : priority;
     return wanted === priority
       ? []
@@ -50,4 +49,4 @@ export const priorities: Policy = (context) => ({ actions: context.found.kind ==
 
 /** Whether a replica has priority 0, and neither its user nor its guard wants that. */
 export const isWithdrawn = ({ member, redis }: RedisMember): boolean =>
-  redis.priority === 0 && priorityOf(member) !== 0 && (redis.guard?.standing ?? "good") === "good";
+  redis.priority === 0 && priorityOf(member) !== 0 && !isKeptOut(redis);
