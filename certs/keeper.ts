@@ -7,8 +7,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../kube/client.ts";
 import { isConflict, undefinedIfNotFound } from "../kube/error.ts";
+import { refOf } from "../kube/objects.ts";
 import { PATH } from "../kube/paths.ts";
-import type { MutatingWebhookConfiguration, ObjectRef, Secret } from "../kube/types.ts";
+import type { MutatingWebhookConfiguration, Secret } from "../kube/types.ts";
 import { watchObjects } from "../kube/watch.ts";
 import { REASON } from "../model/reasons.ts";
 import type { Logger } from "../report/log.ts";
@@ -128,7 +129,7 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
       options.reporter.report({
         reason: plan.reason,
         message: `New ${parts.join(" and ") || "caBundle"}: ${plan.why}`,
-        involved: [refOf(written)],
+        involved: [refOf("v1", "Secret", written.metadata)],
       });
       return pauseAfterWrite();
     }
@@ -151,7 +152,7 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
   async function restore(material: Material, present: Secret | undefined): Promise<number> {
     const written = await writeSecret(kube, namespace, secretName, present, material);
     const message = `The Secret was ${present ? "damaged" : "deleted"}. redis-ha restored it`;
-    options.reporter.report({ reason: REASON.CertificateRepaired, message, involved: [refOf(written)] });
+    options.reporter.report({ reason: REASON.CertificateRepaired, message, involved: [refOf("v1", "Secret", written.metadata)] });
     return pauseAfterWrite();
   }
 
@@ -219,16 +220,5 @@ export function keepCertificates(options: KeeperOptions): CertificateKeeper {
       for (const watch of watches) watch.stop();
       await running;
     },
-  };
-}
-
-function refOf(secret: Secret): ObjectRef {
-  const { namespace, name = "", uid } = secret.metadata ?? {};
-  return {
-    apiVersion: "v1",
-    kind: "Secret",
-    name,
-    ...(namespace === undefined ? {} : { namespace }),
-    ...(uid === undefined ? {} : { uid }),
   };
 }

@@ -8,10 +8,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Kube } from "../kube/client.ts";
 import { isConflict, isNotFound } from "../kube/error.ts";
+import { refOf } from "../kube/objects.ts";
 import { pagesOf } from "../kube/pages.ts";
 import { PATH } from "../kube/paths.ts";
 import { selectorText } from "../kube/selector.ts";
-import type { ObjectRef, Pod, Service } from "../kube/types.ts";
+import type { Pod, Service } from "../kube/types.ts";
 import { ADVICE } from "../model/advice/catalogue.ts";
 import { workloadNamed } from "../model/advice/kubectl.ts";
 import { steadyNow } from "../model/clock.ts";
@@ -329,18 +330,3 @@ const wait = (ms: number, signal: AbortSignal): Promise<void> =>
   sleep(ms, undefined, { signal, ref: false }).catch(() => undefined);
 
 const uidOf = ({ metadata }: Service): string => metadata?.uid ?? "";
-
-function refOf(
-  apiVersion: string,
-  kind: string,
-  metadata: Partial<Record<"namespace" | "name" | "uid", string | undefined>> = {},
-): ObjectRef {
-  const { namespace, name = "", uid } = metadata;
-  return {
-    apiVersion,
-    kind,
-    name,
-    ...(namespace === undefined ? {} : { namespace }),
-    ...(uid === undefined ? {} : { uid }),
-  };
-}

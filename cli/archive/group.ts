@@ -3,6 +3,7 @@
  * the group's namespace are enough, and a backup works while redis-ha is down.
  */
 
+import { isReady } from "../../kube/objects.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { Container, ContainerStatus, Pod, Service } from "../../kube/types.ts";
@@ -73,7 +74,7 @@ function memberOf(pod: Pod, service: Service | undefined): Member | undefined {
     archiver: runs(archiver) ? archiver : undefined,
     settings: settingsOfEnv(variablesOf(archiver)),
     isMaster: labels[LABEL.instance] === service?.spec?.selector?.[LABEL.instance],
-    isReady: pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
+    isReady: isReady(pod),
   };
 }
 

@@ -1,4 +1,6 @@
 /** Doctor's check that the node agent is wanted on every node that can run it. Its tolerations or selector may leave some out. */
+
+import { isReady } from "../../kube/objects.ts";
 import { listTrimmed } from "../../kube/pages.ts";
 import { PATH } from "../../kube/paths.ts";
 import { selects, withLabels } from "../../kube/selector.ts";
@@ -27,9 +29,8 @@ export function nodesWithoutAgent(daemonSet: DaemonSet, nodes: readonly Node[], 
   // A pod that is not scheduled yet names its node only in its affinity.
   const covered = new Set(agents.map(({ spec }) => spec?.nodeName ?? requiredTerms(spec)[0]?.matchFields?.[0]?.values?.[0]));
   const matchExpressions = requiredTerms(daemonSet.spec?.template.spec)[0]?.matchExpressions ?? [];
-  const canRunAgent = ({ metadata, status }: Node): boolean =>
-    status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") === true &&
-    selects({ matchLabels: { "kubernetes.io/os": "linux" }, matchExpressions }, metadata?.labels ?? {});
+  const canRunAgent = (node: Node): boolean =>
+    isReady(node) && selects({ matchLabels: { "kubernetes.io/os": "linux" }, matchExpressions }, node.metadata?.labels ?? {});
   return nodes.flatMap((node) => (canRunAgent(node) ? [node.metadata?.name ?? ""] : [])).filter((name) => !covered.has(name));
 }
 

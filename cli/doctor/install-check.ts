@@ -1,5 +1,6 @@
 /** Doctor's check that the webhook and the handlers run, that the API server reaches them, and that each group has handlers. Pure. */
 import { managedNamespaceOf } from "../../handlers/other-handlers.ts";
+import { isReady } from "../../kube/objects.ts";
 import type { Deployment } from "../../kube/types.ts";
 import type { Advice } from "../../model/advice/advice.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
@@ -16,11 +17,11 @@ export const installed: Check = (facts) => [
   ...(facts.separateHandlers.length === 0 ? checkPartInstalled(facts, "handlers") : checkSeparateHandlers(facts)),
   ...checkPartInstalled(facts, "webhook"),
   ...checkWebhookCall(facts),
-  ...facts.ownPods.flatMap(({ metadata, status }) => {
+  ...facts.ownPods.flatMap((pod) => {
+    const { metadata } = pod;
     const says = facts.readiness[metadata?.name ?? ""];
     if (says === undefined || says === "ok") return [];
-    const isReady = status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") === true;
-    if (isReady && NO_ROUTE.test(says))
+    if (isReady(pod) && NO_ROUTE.test(says))
       return [
         hint(`pod ${metadata?.name} is ready, but the API server does not reach its admin port: ${says}`, ADVICE.openAdminPort()),
       ];

@@ -1,4 +1,6 @@
 /** Doctor's check that the node agent runs and can work on each node. */
+
+import { isReady } from "../../kube/objects.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { DaemonSet, Pod } from "../../kube/types.ts";
@@ -18,11 +20,11 @@ const OTHER_CONNECTIONS = ADVICE.setClientTimeouts();
 export async function readNodeAgent({ kube, system }: Target): Promise<NodeAgentSeen> {
   const daemonSet = await kube.get<DaemonSet>(PATH.daemonSets(system, NODE_AGENT.name));
   const { items } = await kube.list<Pod>(PATH.pods(system), { query: withLabels(NODE_AGENT.labels) });
-  const agents = items.map(async ({ metadata, spec, status }): Promise<AgentSeen[]> => {
+  const agents = items.map(async (pod): Promise<AgentSeen[]> => {
+    const { metadata, spec } = pod;
     const node = spec?.nodeName;
     if (node === undefined) return [];
-    if (!status?.conditions?.some((one) => one.type === "Ready" && one.status === "True"))
-      return [{ node, limits: [`is not ready. There, ${COST}`] }];
+    if (!isReady(pod)) return [{ node, limits: [`is not ready. There, ${COST}`] }];
     const path = proxyPath(system, metadata?.name ?? "", "readyz", spec?.containers[0]?.ports?.[0]?.containerPort);
     const answer = await kube
       .get<{ limits: string[]; works: string }>(path, POD_ANSWER)

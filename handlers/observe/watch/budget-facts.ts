@@ -3,6 +3,7 @@
  * Pure.
  */
 
+import { isReady } from "../../../kube/objects.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Pod, PodDisruptionBudget } from "../../../kube/types.ts";
 import { budgetName, LABEL, MANAGED_BY, sentinelBudgetName } from "../../../model/names.ts";
@@ -60,9 +61,6 @@ function isOf(part: BudgetPart, pod: Pod): boolean {
 }
 
 const nameOf = (object: Pod | PodDisruptionBudget): string => object.metadata?.name ?? "";
-
-const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ?? false;
 
 const isScaled = ({ metadata }: Pod): boolean =>
   metadata?.ownerReferences?.some(({ controller, kind }) => controller === true && SCALED.includes(kind)) ?? false;

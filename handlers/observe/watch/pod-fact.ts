@@ -1,5 +1,6 @@
 /** Converts a pod of the API server into a fact. Pure. */
 
+import { isReady } from "../../../kube/objects.ts";
 import type { Container, ContainerStatus, Pod } from "../../../kube/types.ts";
 import { word } from "../../../model/archive/archiver.ts";
 import type { PodFact } from "../../../model/facts.ts";
@@ -94,7 +95,7 @@ export function podFact(pod: Pod, forbidden?: ReadonlySet<string>): PodFact | un
     roleLabel: labels[LABEL.role],
     hasReadinessGate: pod.spec?.readinessGates?.some((one) => one.conditionType === IN_SYNC_GATE) ?? false,
     inSync: gate === undefined ? undefined : gate.status === "True",
-    ...(pod.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") && { isReady: true }),
+    ...(isReady(pod) && { isReady: true }),
     ...(isGivenUp(pod) && { givenUp: true }),
     ...mayEndOf(pod),
     ...ownProbeOf(pod),
