@@ -14,9 +14,6 @@ export interface AskingFlags extends OutputFlags {
   dryRun?: boolean;
 }
 
-/** The parser of a flag that can be repeated. */
-export const collect = (value: string, earlier: string[] = []): string[] => [...earlier, value];
-
 export function say({ json }: OutputFlags, lines: readonly string[]): void {
   if (json !== true) print(lines);
   else for (const line of lines) stderr.write(`${visibleLine(line)}\n`);

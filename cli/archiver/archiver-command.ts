@@ -1,5 +1,6 @@
 /** The hidden command `redis-ha archiver`, which runs in a Redis pod. Its settings are the container's variables. */
 import { Command, InvalidArgumentError, Option } from "commander";
+import { collect } from "../collect.ts";
 import { wholeNumber } from "../whole-number.ts";
 import type { TASKS } from "./tasks.ts";
 
@@ -7,8 +8,6 @@ function milliseconds(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError("use ms since 1970.");
   return Number(text);
 }
-
-const collect = (one: string, all: string[] = []): string[] => [...all, one];
 
 export function archiverCommand(): Command {
   const command = new Command("archiver");

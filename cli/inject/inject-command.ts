@@ -2,6 +2,7 @@
 import { Command } from "commander";
 import { type InjectFlags, injectConfig, injectOptions } from "../../webhook/config.ts";
 import type { InjectContext } from "../../webhook/pod/pod.ts";
+import { collect } from "../collect.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { contextNamespace } from "../find-cluster.ts";
 import { harmless } from "../terminal.ts";
@@ -16,8 +17,6 @@ interface Flags extends InjectFlags {
   full?: boolean;
   namespace?: string;
 }
-
-const collect = (value: string, before: string[]): string[] => [...before, value];
 
 /** The context of an injection without a cluster: the flags replace the configuration of an installed webhook. */
 export function offlineContext(namespace: string, flags: InjectFlags): InjectContext {

@@ -1,10 +1,10 @@
 /** Gives a Redis or a Sentinel the users that decide/users/separate-users.ts has chosen. */
 import { REASON } from "../../model/reasons.ts";
 import { messageOf } from "../../model/text/error.ts";
+import { hashOf } from "../../model/users/password-hash.ts";
 import { replicaPassword } from "../../model/users/replica-password.ts";
 import { RULES, type SetUsersAction, USER, type Users } from "../../model/users/separate-users.ts";
 import { mustLogInAgain, noteGivenUsers } from "../observe/servers/given-users.ts";
-import { hashOf } from "../observe/servers/logins.ts";
 import { type ActContext, type ActResult, DONE, failed } from "./context.ts";
 import { use } from "./passwords.ts";
 

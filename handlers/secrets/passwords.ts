@@ -6,11 +6,11 @@
 
 import { workloadNamed } from "../../model/advice/kubectl.ts";
 import { messageOf } from "../../model/text/error.ts";
+import { hashOf } from "../../model/users/password-hash.ts";
 import type { PasswordChange, SecretPlace } from "../../model/users/passwords.ts";
 import { passwordSecretOf } from "../../model/users/passwords.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
 import { BackgroundTask } from "../limits/background-task.ts";
-import { hashOf } from "../observe/servers/logins.ts";
 import type { GroupOptions } from "../observe/source.ts";
 import { KeptPasswords, limited } from "./kept-passwords.ts";
 

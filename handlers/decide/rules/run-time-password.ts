@@ -1,8 +1,7 @@
 /** Decides which password holds for the group after a client has changed that of the user `default` on one server. Pure. */
-import { createHash } from "node:crypto";
+import { hashOf } from "../../../model/users/password-hash.ts";
 
-export const hashesOf = (password: string): string[] =>
-  password === "" ? [] : [createHash("sha256").update(password).digest("hex")];
+export const hashesOf = (password: string): string[] => (password === "" ? [] : [hashOf(password)]);
 
 export interface SetPassword {
   /** what the user `default` is to accept; empty: everybody */

@@ -1,9 +1,9 @@
 /** Reads the passwords that a Redis or a Sentinel accepts and uses. */
 
-import { createHash } from "node:crypto";
 import type { MemberFact } from "../../../model/facts.ts";
 import { lastAnswer } from "../../../model/members.ts";
 import { short } from "../../../model/text/short.ts";
+import { hashOf } from "../../../model/users/password-hash.ts";
 import type { Login, ServerLogins } from "../../../model/users/passwords.ts";
 import type { Link } from "../../redis/link.ts";
 import { withParameters } from "../../redis/parameters.ts";
@@ -11,9 +11,6 @@ import { flatFields } from "../../redis/reply-fields.ts";
 import type { GroupLinks } from "./group-links.ts";
 
 const HASH_LENGTH = 64;
-
-/** A password in the form in which `ACL GETUSER` shows it. */
-export const hashOf = (password: string): string => createHash("sha256").update(password).digest("hex");
 
 /** By the link to a sentinel: the hash of the auth-pass that this process has set. Sentinel does not reveal it. */
 const authPasses = new WeakMap<Link, string>();

@@ -1,8 +1,8 @@
 /** Which further passwords of the user `default` each server gets. test/boot/password.test.ts has real servers. */
 import { expect, test } from "vitest";
-import { hashOf } from "../../../handlers/observe/servers/logins.ts";
 import { RunTimePassword } from "../../../handlers/observe/servers/logins-run-time.ts";
 import type { RedisUp } from "../../../model/facts.ts";
+import { hashOf } from "../../../model/users/password-hash.ts";
 
 /** A group with the password "own", whose pod `a` is the master. */
 function group(defaultUser = "requirepass") {

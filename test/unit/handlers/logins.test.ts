@@ -1,8 +1,9 @@
 /** Tests how the handlers find out which passwords a Redis server accepts and uses. */
 import { expect, test } from "vitest";
 import type { GroupLinks } from "../../../handlers/observe/servers/group-links.ts";
-import { hashOf, readLogins } from "../../../handlers/observe/servers/logins.ts";
+import { readLogins } from "../../../handlers/observe/servers/logins.ts";
 import type { MemberFact } from "../../../model/facts.ts";
+import { hashOf } from "../../../model/users/password-hash.ts";
 import { expand } from "../../scenarios/expand.ts";
 
 const USER = ["flags", ["on"], "passwords", [hashOf("secret")]];

@@ -1,0 +1,2 @@
+/** The parser of a flag that can be repeated. */
+export const collect = (value: string, earlier: string[] = []): string[] => [...earlier, value];
