@@ -15,8 +15,6 @@ FIRST_ANSWER_WAIT_S=30
 # The handlers know this text (RESTARTS_TO_LOAD in handlers/decide/rules/deferred-load.ts).
 RESTARTS_TO_LOAD='restarting to load the data files'
 
-# field NAME: prints a field of the INFO reply in `info`.
-field() { line "$info" | sed -n "s/^$1://p"; }
 shows() { line "$info" | grep -Eqx "$1"; }
 read_info() { info=$(cli 1 "$1" "$2" info | tr -d '\r') && shows 'role:.*'; }
 

@@ -15,6 +15,7 @@ HA_NAME=${REDIS_HA_CHOSEN_MASTER_NAME:-$HA_GROUP}
 HA_PORT=${REDIS_HA_PORT:-6379}
 HA_SENTINEL_PORT=${REDIS_HA_SENTINEL_PORT:-26379}
 HA_POD_IP=${REDIS_HA_POD_IP:-}
+HA_GRACE_S=${REDIS_HA_GRACE_S:-30}
 # The address at which the scripts reach this pod's servers, and the addresses that the servers bind. Tests change both,
 # to run several pods on one machine.
 HA_LOCAL=${REDIS_HA_LOCAL:-127.0.0.1}
@@ -354,6 +355,9 @@ is_group_master() {
   [ "$(role_of "$1" "$2")" = master ] || return 1
   cli 1 "$1" "$2" config get syslog-ident | grep -q '^redis-ha uid='
 }
+
+# field NAME: prints a field of the INFO reply in `info`.
+field() { line "$info" | sed -n "s/^$1://p"; }
 
 # info_value SECTION KEY HOST PORT: prints one value of INFO, or nothing without an answer.
 info_value() {

@@ -55,7 +55,7 @@ find_origins() {
   [ ! -s "$rdb" ] || rdb_origin=$(origin_of "$rdb_verdict" "$rdb" "$rdb") || exit 1
   [ "$in_aof" != data ] || aof_origin=$(origin_of "$aof_verdict" "$(line "$aof_parts" | head -n 1)" "$aof_name") || exit 1
   # A move to another volume may have given the same files new times.
-  if [ "$aof_verdict" = saved ] && ! was_written_in_stop aof "${REDIS_HA_GRACE_S:-30}" && [ "$aof_time" -ge $(((aof_at_stop + 1) * 1000)) ]; then
+  if [ "$aof_verdict" = saved ] && ! was_written_in_stop aof "$HA_GRACE_S" && [ "$aof_time" -ge $(((aof_at_stop + 1) * 1000)) ]; then
     aof_time=${aof_at_stop}000
   fi
 }

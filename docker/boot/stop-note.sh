@@ -42,36 +42,34 @@ aof_identity() {
   done | sha1sum | cut -c 1-40
 }
 
-own_field() { line "$info" | sed -n "s/^$1://p"; }
-
 # Prints `REPLID:OFFSET` if the master takes no more writes, and this server has them all. Use after final-save.sh.
 final_position() {
   info=$(own info | tr -d '\r')
-  if [ "$(own_field role)" = master ]; then
+  if [ "$(field role)" = master ]; then
     [ "$(own_setting min-replicas-max-lag)" = 0 ] || return 1
   else
-    is_told_to_save && [ "$(own_field master_link_status)" = up ] || return 1
-    last_offset=$(info_value replication master_repl_offset "$(own_field master_host)" "$(own_field master_port)")
-    [ "$(own_field master_repl_offset)" -ge "$last_offset" ] 2>/dev/null || return 1
+    is_told_to_save && [ "$(field master_link_status)" = up ] || return 1
+    last_offset=$(info_value replication master_repl_offset "$(field master_host)" "$(field master_port)")
+    [ "$(field master_repl_offset)" -ge "$last_offset" ] 2>/dev/null || return 1
   fi
   # A rewrite may be the first one after a full sync, and until that ends there is no append-only file.
   ! line "$info" | grep -Eqx 'aof_rewrite_(in_progress|scheduled):1|aof_last_write_status:err' || return 1
-  line "$(own_field master_replid):$(own_field master_repl_offset)"
+  line "$(field master_replid):$(field master_repl_offset)"
 }
 
 # Prints the `REPLID:OFFSET` that a save would have in its header now (rdb.c: rdbPopulateSaveInfo). The offset is 0 if
 # it may have none.
 position_of_save() {
-  if [ "$(own_field role):$(own_field repl_backlog_active)" = master:1 ] || [ "$(own_field slave_repl_offset)" -gt 1 ] 2>/dev/null; then
-    line "$(own_field master_replid):$(own_field master_repl_offset)"
+  if [ "$(field role):$(field repl_backlog_active)" = master:1 ] || [ "$(field slave_repl_offset)" -gt 1 ] 2>/dev/null; then
+    line "$(field master_replid):$(field master_repl_offset)"
   else
-    line "$(own_field master_replid):0"
+    line "$(field master_replid):0"
   fi
 }
 
 # Prints the line `aof`, unless the sizes show that somebody has replaced the files beside the running server.
 aof_line() {
-  least=$(own_field aof_current_size)
+  least=$(field aof_current_size)
   all_bytes=$(aof_files | while IFS= read -r name; do bytes_of "$name"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
   [ -n "$least" ] && [ "$all_bytes" -ge "$least" ] || return 0
   # Redis 7.0 does not count the empty base of its first start.
@@ -87,7 +85,7 @@ leave_stop_note() {
   # A file server has its own clock. The time is read first, so that each later write is at least as new.
   as_server touch "$(stop_note)" || return 1
   info=$(own info | tr -d '\r')
-  version=$(own_field redis_version)
+  version=$(field redis_version)
   major=${version%%.*}
   note=$(
     line "$(stat -c %Y "$(stop_note)") $(last_written rdb) $(last_written aof) ${1:--}"
@@ -108,7 +106,7 @@ was_written_in_stop() {
 is_final_save() {
   saved=$(snapshot "$rdb" position)
   case $saved in
-  '' | 'none 0') [ "${1#*:}" = 0 ] && was_written_in_stop rdb "${REDIS_HA_GRACE_S:-30}" ;;
+  '' | 'none 0') [ "${1#*:}" = 0 ] && was_written_in_stop rdb "$HA_GRACE_S" ;;
   *) [ "${saved% *}" = "${1%:*}" ] && [ "${saved#* }" -ge "${1#*:}" ] ;;
   esac
 }
@@ -119,7 +117,7 @@ is_left_rdb() { [ "$(rdb_identity)" = "$1" ] || is_final_save "$2"; }
 # is_left_aof IDENTITY BYTES: a server goes on writing between its hook and SIGTERM.
 is_left_aof() {
   [ "$(aof_identity "$2")" = "$1" ] || return 1
-  if [ "$stop_position" = - ]; then longest_s=${REDIS_HA_GRACE_S:-30}; else longest_s=$FLUSH_S; fi
+  if [ "$stop_position" = - ]; then longest_s=$HA_GRACE_S; else longest_s=$FLUSH_S; fi
   [ "$(last_aof_bytes)" = "$2" ] || was_written_in_stop aof "$longest_s"
 }
 
@@ -130,7 +128,7 @@ verdict_on() {
   set -- "$@" $(grep -sExm 1 "$1 [0-9a-f:]+ ([0-9a-f]+:)?[0-9]{1,18}" "$(stop_note)")
   if [ $# -eq 5 ]; then
     if "is_left_$1" "$4" "$5"; then echo saved; else echo copied; fi
-  elif [ "$2" != 0 ] && [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "${REDIS_HA_GRACE_S:-30}"; then
+  elif [ "$2" != 0 ] && [ ! -e "$(origin_note)" ] && [ "$(last_written "$1")" != "$2" ] && ! was_written_in_stop "$1" "$HA_GRACE_S"; then
     echo copied
   fi
 }

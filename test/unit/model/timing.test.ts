@@ -188,8 +188,8 @@ describe("the boot scripts", () => {
   };
 
   describe("prestop", () => {
-    const graceS = read("prestop", /REDIS_HA_GRACE_S:-(\d+)/);
-    const reserveS = read("prestop", /bound=\$\(\(grace - (\d+)\)\)/);
+    const graceS = read("lib.sh", /REDIS_HA_GRACE_S:-(\d+)/);
+    const reserveS = read("prestop", /bound=\$\(\(HA_GRACE_S - (\d+)\)\)/);
     const attemptS = read("prestop", /^attempt_s=(\d+)/);
 
     test("has the same default of the grace period as the webhook", () => expect(graceS).toBe(DEFAULT_GRACE_S));
