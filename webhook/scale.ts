@@ -41,8 +41,8 @@ export function checkScale(request: ReviewRequest, stored: JsonObject | undefine
   // An admission policy cannot check this, because it does not see the workload.
   const isByHandlers = HANDLERS.test(userInfo?.username ?? "");
   // A second pod brings the only server back to the PVC in the manifest (handlers/decide/placement/original.ts).
-  const isForMove =
-    context.pool?.claims.has(context.pool.original) === true && workload.replicas + replicas === 3 && replicas > 0;
+  const isSecondPod = (workload.replicas === 1 && replicas === 2) || (workload.replicas === 2 && replicas === 1);
+  const isForMove = isSecondPod && context.pool?.claims.has(context.pool.original) === true;
   if (isByHandlers && !isForMove && replicas !== pendingReplicas(workload.progress))
     return { ...NOTHING, errors: [stored === undefined ? UNCHECKED : NOT_ASKED] };
   if (stored === undefined) return { ...NOTHING, warnings: [UNCHECKED] };

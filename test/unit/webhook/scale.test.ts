@@ -94,6 +94,7 @@ test.each([
   [1, 2, "injected"],
   [2, 1, "injected"],
   [3, 0, "denied"],
+  [0, 3, "denied"],
   [3, 2, "denied"],
   [1, 3, "denied"],
 ])("for a move to the PVC of the manifest, the handlers scale from %i to %i pods: %s", (before, after, outcome) => {
