@@ -4,13 +4,14 @@ import { ANNOTATION, ENV, INJECTED } from "../../model/names.ts";
 import { ARCHIVER, ARCHIVER_ENV, envOfSettings } from "../../model/settings/archive-settings.ts";
 import { thousandths } from "../../model/settings/quantity.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
-import { asString, at, field, type JsonObject, named, objects, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, named, objects } from "../json.ts";
 import { needsArchiver, secretsOf } from "./archiver-secrets.ts";
 import { fromPod, groupEnv, text } from "./env.ts";
 import { END_OF_LOG } from "./redis-container.ts";
 import { containersOf, injectedResources } from "./resources.ts";
 import { bootSecurity } from "./security.ts";
 import type { PodView } from "./view.ts";
+import { commandWords } from "./view.ts";
 import { tlsMounts } from "./volumes.ts";
 
 /** The arguments of the program. */
@@ -39,8 +40,7 @@ const SHARED_VOLUMES: readonly unknown[] = [INJECTED.volume, INJECTED.tlsVolume]
 
 /** Whether redis-ha has added this container. */
 export const isArchiver = (container: JsonObject): boolean =>
-  field(container, "name") === ARCHIVER.container &&
-  [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])].includes(RUN[0]);
+  field(container, "name") === ARCHIVER.container && commandWords(container).includes(RUN[0]);
 
 export function archiverWarnings(container: JsonObject): string[] {
   const isTooSmall = thousandths(at(container, "resources", "limits", "memory")) < thousandths(MIN_MEMORY);

@@ -3,8 +3,9 @@
 import { ANNOTATION, REDIS_PORT, SENTINEL_PORT } from "../../model/names.ts";
 import { ARCHIVER } from "../../model/settings/archive-settings.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
-import { asString, at, field, type JsonObject, objects, strings } from "../json.ts";
+import { asString, at, field, type JsonObject, objects } from "../json.ts";
 import { isAddedExporter } from "./exporter-container.ts";
+import { commandWords } from "./view.ts";
 
 export interface ChosenContainer {
   readonly index: number;
@@ -78,8 +79,7 @@ export const isExporter = (container: JsonObject): boolean =>
 
 const nameOf = (container: JsonObject): string => asString(field(container, "name")) ?? "?";
 
-const commandLineOf = (container: JsonObject): string =>
-  ["command", "args"].flatMap((key) => strings(field(container, key)) ?? []).join(" ");
+const commandLineOf = (container: JsonObject): string => commandWords(container).join(" ");
 
 /** Whether the command line contains a program such as `redis-server`, even inside a `sh -c` script. A host can have that name too. */
 export const startsServer = (container: JsonObject): boolean =>
@@ -118,7 +118,7 @@ export const hasServer = (pod: unknown, named?: string): boolean =>
 
 /** Whether the container runs Sentinel. A script hides the program, so the name with a fitting port or image counts too. */
 export function runsSentinel(container: JsonObject): boolean {
-  const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];
+  const words = commandWords(container);
   if (/(^|\/)(redis|valkey)-sentinel$/.test(words[0] ?? "")) return true;
   if (startsServer(container) && words.includes("--sentinel")) return true;
   const hasSign = declaresPort(container, SENTINEL_PORT) || SERVER_IMAGE.test(asString(field(container, "image")) ?? "");

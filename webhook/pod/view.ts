@@ -76,12 +76,14 @@ function statusTime(status: string | undefined): number | undefined {
   return Number.isNaN(time) ? undefined : time;
 }
 
+export const commandWords = (container: JsonObject): string[] =>
+  ["command", "args"].flatMap((key) => strings(field(container, key)) ?? []);
+
 /**
  * Whether the container's `command` or `args` already contain `script`, the path of a boot script. This check keeps a
  * second call of the webhook from wrapping the command again. The path is in `args` if another webhook has added its
  * own wrapper.
  */
 export function containsScript(container: JsonObject, script: string): boolean {
-  const words = [...(strings(field(container, "command")) ?? []), ...(strings(field(container, "args")) ?? [])];
-  return words.includes(script);
+  return commandWords(container).includes(script);
 }
