@@ -351,7 +351,6 @@ export interface MemberFact {
 /** A sentinel is promoting the replica at `address`, according to its event `+failover-state-wait-promotion`. */
 export interface PromotionHint {
   readonly address: Address;
-  readonly ageMs: number;
 }
 
 /**

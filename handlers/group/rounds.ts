@@ -79,10 +79,6 @@ export class Rounds {
     return this.#waitedUntil ?? steadyNow();
   }
 
-  get isStopped(): boolean {
-    return this.#isStopped;
-  }
-
   stop(): void {
     const { schedule, namespace } = this.#options;
     this.#isStopped = true;

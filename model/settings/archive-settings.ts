@@ -122,7 +122,6 @@ export const ARCHIVER_ENV = {
 export interface ArchiverSettings {
   readonly namespace: string;
   readonly cluster: string;
-  readonly podName: string;
   readonly podUid: string;
   /** the only address of the pod's Redis and of the archiver; absent: they listen on all */
   readonly address?: string;
@@ -191,7 +190,6 @@ export function settingsFromEnv(env: Readonly<Record<string, string | undefined>
   return {
     namespace: text(ARCHIVER_ENV.namespace) ?? "",
     cluster: text(ENV.cluster) ?? "",
-    podName: text(ENV.podName) ?? "",
     podUid: text(ENV.podUid) ?? "",
     port: read(ENV.port, positive) ?? REDIS_PORT,
     workFolder: text(ARCHIVER_ENV.workFolder) ?? ARCHIVER.workPath,

@@ -229,7 +229,7 @@ const anything: fc.Arbitrary<GroupFacts> = fc.subarray(NAMES, { minLength: 1 }).
     proxiesFreeInMs: fc.constantFrom(0, 0, 700),
     masterService: fc.option(service, { nil: undefined, freq: 9 }),
     endpoints: fc.subarray(names.map((name) => `uid-${name}`)),
-    hint: fc.option(fc.record({ address, ageMs: fc.nat(3000) }), { nil: undefined, freq: 1 }),
+    hint: fc.option(fc.record({ address }), { nil: undefined, freq: 1 }),
     epochHeard: epoch,
   }),
 );

@@ -209,5 +209,5 @@ function endpointsOf(service: Service | null | undefined, pods: readonly PodFact
 
 function hintOf(line: string | null | undefined): GroupFacts["hint"] {
   if (line == null) return undefined;
-  return { address: { ip: ipOf(line), port: 6379 }, ageMs: 10 };
+  return { address: { ip: ipOf(line), port: 6379 } };
 }

@@ -8,16 +8,12 @@ import {
   REPLICAS_AS_WRITTEN,
   type ReplicaChoice,
   type ReplicaFacts,
-  type ReplicaRow,
   STRATEGY_ROWS,
   type StrategyFacts,
-  type StrategyRow,
 } from "./roll-out-table.ts";
 import { requestedReplicas, type WorkloadChange } from "./transition.ts";
 
 export interface RollOutPlan extends ReplicaChoice {
-  /** the rows that apply */
-  readonly rows: { readonly replicas: ReplicaRow; readonly strategy: StrategyRow };
   /** the scaling that the handlers do after the roll-out */
   readonly growth: Growth | undefined;
   /** the new value of `spec.strategy`, or of a StatefulSet's `spec.updateStrategy`; undefined: it stays */
@@ -55,7 +51,6 @@ export function planRollOut(change: WorkloadChange, adoption: Pick<Adoption, "po
   ];
 
   return {
-    rows: { replicas: replicaRow, strategy: strategyRow },
     replicas,
     target,
     growth,

@@ -24,7 +24,7 @@ export class SentinelHints {
   /** @param at the current time of `steadyNow`, in ms since 1970 */
   hint(at: number): PromotionHint | undefined {
     if (this.#hint !== undefined && at - this.#hint.at > FAILOVER.hintMs) this.#hint = undefined;
-    return this.#hint === undefined ? undefined : { address: this.#hint.address, ageMs: at - this.#hint.at };
+    return this.#hint === undefined ? undefined : { address: this.#hint.address };
   }
 
   get epochHeard(): number {
