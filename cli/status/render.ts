@@ -205,10 +205,9 @@ function podLines(pods: readonly PrintedPod[], colors: Colors, isWide: boolean):
   return table([[...shown.map(([title]) => colors.dim(title)), ""], ...rows]);
 }
 
-function shortMemory({ usedBytes, limitBytes, maxmemoryBytes = limitBytes }: MemoryStatus, withLimit: boolean): string {
-  return withLimit && maxmemoryBytes !== undefined
-    ? `${mebibytes(usedBytes)} of ${mebibytes(maxmemoryBytes)}`
-    : mebibytes(usedBytes);
+/** The figure includes buffers and fragmentation. These count toward the container's limit, but not toward `maxmemory`. */
+function shortMemory({ usedBytes, limitBytes }: MemoryStatus, withLimit: boolean): string {
+  return withLimit && limitBytes !== undefined ? `${mebibytes(usedBytes)} of ${mebibytes(limitBytes)}` : mebibytes(usedBytes);
 }
 
 function sentinelLine({ sentinels }: PrintedGroup, colors: Colors): string {

@@ -69,6 +69,13 @@ describe("from the handlers' view", () => {
     `);
   });
 
+  test("the memory of a full cache is compared with the container's limit", () => {
+    const status = served(HEALTHY);
+    const memory = { usedBytes: 117 * 2 ** 20, maxmemoryBytes: 100 * 2 ** 20, limitBytes: 256 * 2 ** 20 };
+    const members = status.members.map((one) => ({ ...one, redis: { ...one.redis, memory } }));
+    expect(text(printedGroup({ ...status, members }, { pods: [], services: [] }, START))).toContain("117 MiB of 256 MiB");
+  });
+
   test("warnings and the next step come before the master, and missing sentinels are counted", () => {
     const status = statusOf({ ...HEALTHY, sentinels: { a: "a 7", b: "timeout for=5s", c: "timeout for=5s" } });
     expect(text(status)).toMatch(/^shop.*\n {2}! QuorumLost.*\n {2}next: .*\n\n {2}master /);
