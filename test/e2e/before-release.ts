@@ -49,15 +49,18 @@ export const BEFORE_RELEASE: readonly string[] = [
   "webhook-caller",
   // Further rules of admission and rights.
   "pool-rules",
+  "stolen-account",
   "team",
   "webhook-containment",
   "who-can",
   // Rarer shapes of workloads, and rarer set-ups.
   "adoption-facts",
   "archive-one-pod",
+  "default-deny",
   "own-file",
   "own-network-policy",
   "password-steps-failover",
+  "pod-name",
   "production",
   "restore-keys",
   "tls",
@@ -65,6 +68,7 @@ export const BEFORE_RELEASE: readonly string[] = [
   "twins",
   // Rarer faults and changes. A lower layer checks their decisions.
   "disruption",
+  "journeys/scaling",
   "leave-group",
   "long-work",
   "refused-writes",
