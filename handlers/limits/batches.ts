@@ -26,6 +26,12 @@ interface Round {
   readonly start: () => void;
 }
 
+/** Thousands of rounds can wait, so they are not copied into an array. */
+function firstOf(rounds: Iterable<Round>, onlyUrgent: boolean): Round | undefined {
+  for (const round of rounds) if (!onlyUrgent || round.isUrgent()) return round;
+  return undefined;
+}
+
 export class Batches {
   readonly #waiting = new FairQueue<Round>();
   /** the namespace of each round in the present batch */
@@ -72,10 +78,7 @@ export class Batches {
     for (const namespace of this.#waiting.keys()) {
       if (this.#started.length >= most) return;
       if (this.#waiting.size > 1 && this.#started.filter((one) => one === namespace).length >= OF_ONE_NAMESPACE) continue;
-      const round = this.#waiting
-        .of(namespace)
-        .values()
-        .find(({ isUrgent }) => !onlyUrgent || isUrgent());
+      const round = firstOf(this.#waiting.of(namespace), onlyUrgent);
       if (round === undefined) continue;
       this.#waiting.serve(namespace, round);
       this.#count(namespace);

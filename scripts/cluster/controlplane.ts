@@ -15,7 +15,7 @@ const AUDIT_LOG = "audit.log";
 export async function startApiServer(
   layout: Layout,
   binaries: Pick<Binaries, "kubernetes">,
-  { auditLog, isLarge }: { auditLog: boolean; isLarge?: boolean },
+  { auditLog, isLarge = false }: { auditLog: boolean; isLarge?: boolean },
 ): Promise<void> {
   const machine = layout.controlPlane;
   mkdirSync(machine.dir, { recursive: true });
