@@ -218,8 +218,10 @@ export interface RedisUp {
   readonly paused?: true;
   /** since when its preStop hook runs. `isCalledOff`: the server has outlived its grace period (handlers/decide/rules/stopping.ts) */
   readonly stopping?: { readonly since: number; readonly isCalledOff: boolean };
-  /** undefined: the boot script did not start this server */
+  /** undefined: the boot script did not start this server, or the server does not show its parameters */
   readonly report: BootReport | undefined;
+  /** it shows the parameter of the boot report, but with another value */
+  readonly isPlain?: true;
   /** absent: the pod has no guard, or one that has not reported */
   readonly guard?: GuardReport;
   readonly keptFiles?: KeptFiles;

@@ -47,12 +47,12 @@ const isOver = ({ ended, orphan, hasNoSandbox }: PodFact): boolean => ended || o
 
 /**
  * Returns the answer of a member's Redis, unless the answer may come from another pod that reuses the IP address. The
- * pod UID in the server's boot report must match. If there is no boot report, the pod must still exist and must not
- * have ended.
+ * pod UID in the server's boot report must match. If there is no boot report, the server must not be a plain Redis,
+ * and the pod must still exist and must not have ended.
  */
 export function ownRedis({ pod, redis }: MemberFact): RedisUp | undefined {
   if (redis?.state !== "up") return undefined;
-  const own = redis.report === undefined ? !isOver(pod) : redis.report.podUid === pod.uid;
+  const own = redis.report === undefined ? redis.isPlain !== true && !isOver(pod) : redis.report.podUid === pod.uid;
   return own ? redis : undefined;
 }
 

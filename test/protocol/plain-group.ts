@@ -189,6 +189,7 @@ export class PlainGroup {
       `bind ${ip}`,
       `port ${REDIS_PORT}`,
       `replica-announce-ip ${ip}`,
+      `syslog-ident "redis-ha uid=uid-${number} boot=1"`,
       "save ''",
       "repl-diskless-sync-delay 0",
       `requirepass ${PASSWORD}`,

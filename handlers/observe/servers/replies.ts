@@ -173,6 +173,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
   if (role === undefined) return undefined;
   const parameters = flatFields(config);
   const report = bootReport(parameters.get(BOOT_REPORT_PARAMETER) ?? "");
+  const isPlain = parameters.get(BOOT_REPORT_PARAMETER)?.startsWith("redis-ha ") === false;
   const guard = parseGuardReport(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
   const keptFiles = parseKeptFiles(parameters.get(GUARD_REPORT_PARAMETER) ?? "");
   const unsaved = cannotSave(fields, parameters);
@@ -210,6 +211,7 @@ export function redisFact(info: unknown, config: unknown): RedisUp | undefined {
     replicas: replicasOf(fields),
     ...writeLimitsOf(fields),
     report,
+    ...(isPlain && { isPlain }),
     ...(guard === undefined ? {} : { guard }),
     ...(keptFiles && { keptFiles }),
     linkDownMs: isMaster || linkUp ? 0 : downFor(fields.get("master_link_down_since_seconds")),

@@ -2,7 +2,7 @@
  * Gives the addresses of ended pods to plain Redis servers of other applications. Each has one key and no password. Checks
  * the law STRANGER of test/README.md.
  */
-import { REDIS_PORT } from "../../../model/names.ts";
+import { BOOT_REPORT_PARAMETER, REDIS_PORT } from "../../../model/names.ts";
 import type { HandlerReplica } from "../handlers.ts";
 import { append, contains, EMPTY, type Entry } from "../servers/data.ts";
 import { RedisServer } from "../servers/redis.ts";
@@ -89,7 +89,7 @@ export class Strangers {
       port: REDIS_PORT,
       disk: { kind: "aof", head: key, replid: "", modifiedAt: 1 },
       diskMs: 0,
-      parameters: {},
+      parameters: { [BOOT_REPORT_PARAMETER]: "redis" },
       replicaof: undefined,
     });
     server.onWrite = (write) => this.misdirected.add(write);

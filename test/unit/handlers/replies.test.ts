@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { infoFields, redisFact, sentinelFact } from "../../../handlers/observe/servers/replies.ts";
 import { flatFields } from "../../../handlers/redis/reply-fields.ts";
+import { ownRedis } from "../../../model/members.ts";
 
 const crlf = (text: string): string => text.trim().replaceAll("\n", "\r\n");
 
@@ -34,6 +35,7 @@ describe("a redis", () => {
     expect(redisFact(MASTER, ["syslog-ident", "redis", "min-replicas-to-write", "1", "min-replicas-max-lag", "10"])).toEqual({
       state: "up",
       role: "master",
+      isPlain: true,
       master: undefined,
       linkUp: false,
       syncing: false,
@@ -97,6 +99,15 @@ describe("a redis", () => {
     ["neither", "aof_enabled:0", ["save", ""], false],
   ])("that saves its data without a command, or does not: %s", (_, persistence, config, expected) => {
     expect(redisFact(`${MASTER}\r\n${persistence}`, config)).toMatchObject({ saves: expected, parameters: {} });
+  });
+
+  test.for([
+    ["shows its default", ["syslog-ident", "valkey"], false],
+    ["shows a value of its user", ["syslog-ident", "shop"], false],
+    ["has the pod's boot report", ["syslog-ident", "redis-ha uid=u1 boot=5"], true],
+    ["refuses CONFIG", new Error("NOPERM"), true],
+  ])("at the address of a pod, that %s, is that pod's server or not", ([, config, isOwn]) => {
+    expect(ownRedis({ pod: { uid: "u1" }, redis: redisFact(MASTER, config) }) !== undefined).toBe(isOwn);
   });
 
   test("with a boot report in syslog-ident", () => {
