@@ -76,8 +76,11 @@ function changeTo(
 ): Change | undefined {
   if (losses.record === undefined) return undefined;
   const { marks, copiedAt = Number.POSITIVE_INFINITY, wasEmpty, vacancy, record: former } = losses;
-  const seen = vacancy?.shares.get(redis.runId);
-  const cut = [positionOf(redis).fork, seen].find((place) => marks.some(({ replid }) => replid === place?.replid));
+  const { fork } = positionOf(redis);
+  const lastRead = vacancy?.shares.get(redis.runId);
+  // A full sync since that reading has replaced the data.
+  const seen = fork === undefined || fork.replid === lastRead?.replid ? lastRead : undefined;
+  const cut = [fork, seen].find((place) => marks.some(({ replid }) => replid === place?.replid));
   const isEmpty = (seen ?? redis).keys === 0;
   const kept = wasEmpty && isEmpty ? marks.at(-1) : marks.findLast((one) => cut !== undefined && includes(cut, one));
   const wallTimeOf = (at: number): number => facts.wallTime - (facts.at - at);
