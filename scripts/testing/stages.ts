@@ -81,7 +81,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   simulation: {
     what: "simulated groups with faults",
     limitMinutes: 40,
-    inBackgroundUntil: "cluster",
+    inBackgroundUntil: "parts",
     lowestPriority: true,
     from: {
       quick: program(["test/simulation/main.ts", "--seeds", SEEDS.quick]),
@@ -122,6 +122,18 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     needs: ["debian"],
     from: { core: vitest("boot", "verbose", ["test/boot/group.test.ts"]), all: vitest("boot", "verbose") },
   },
+  page: {
+    what: "the page in a real Chromium",
+    limitMinutes: 10,
+    needs: ["debian"],
+    from: { all: vitest("page", "verbose") },
+  },
+  archive: {
+    what: "the archiver with real servers and real stores",
+    limitMinutes: 30,
+    needs: ["debian", "conda"],
+    from: { all: vitest("archive", "verbose") },
+  },
   parts: {
     what: "the cluster's programs and images, downloaded or built once for each machine",
     limitMinutes: 40,
@@ -135,18 +147,6 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     needs: FOR_CLUSTER,
     inBackgroundUntil: "cluster",
     from: { all: vitest("install", "verbose", ["test/install/upgrade.test.ts"], WITH_ONE_IMAGE) },
-  },
-  page: {
-    what: "the page in a real Chromium",
-    limitMinutes: 10,
-    needs: ["debian"],
-    from: { all: vitest("page", "verbose") },
-  },
-  archive: {
-    what: "the archiver with real servers and real stores",
-    limitMinutes: 30,
-    needs: ["debian", "conda"],
-    from: { all: vitest("archive", "verbose") },
   },
   monitoring: {
     what: "the alert rules, with promtool",
