@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isConflict, isNotFound, KubeError } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import type { Service } from "../../kube/types.ts";
-import type { Address, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
+import type { Address, GroupFacts, GroupId, MasterRecord, PodFact, ServiceFact } from "../../model/facts.ts";
 import { firstMasterMessage, nameAt } from "../../model/members.ts";
 import type { RouteAction } from "../../model/plan.ts";
 import { isClaim, REASON, type Reason } from "../../model/reasons.ts";
@@ -26,7 +26,7 @@ const MAX_FAILURES = 6;
 
 /**
  * Points the master Service to `pod` and writes the master record. Returns `refused` if another pod was recorded with a
- * higher epoch meanwhile.
+ * higher epoch, or was recorded meanwhile with the same one.
  */
 export async function writeRoute(
   context: ActContext,
@@ -75,7 +75,7 @@ async function patchUntilTaken(context: ActContext, tries: Tries<Service>, chang
     mayBeOwn ||= !isConflict(error);
     service = await readAgain(context, service, error, failures);
     if (service === undefined) return failed(GONE);
-    const settled = settledMeanwhile(service, group, change, mayBeOwn);
+    const settled = settledMeanwhile(service, facts, change, mayBeOwn);
     if (settled !== undefined) return settled;
     if (isVerdict(error) || failures >= MAX_FAILURES || performance.now() >= deadline) return failed(messageOf(error));
   }
@@ -106,13 +106,15 @@ async function readAgain(
 /** Returns the end of the retries if another process or an earlier try has updated the Service. Its record then stays. */
 function settledMeanwhile(
   service: ServiceFact,
-  group: GroupId,
+  { group, masterService }: GroupFacts,
   { pod, epoch, isEmpty }: ChangeOfMaster,
   mayBeOwn: boolean,
 ): Taken | ActResult | undefined {
   const { record } = service;
   if (record === undefined) return undefined;
-  if (record.epoch > epoch && record.uid !== pod.uid) return refused(`the Service already records epoch ${record.epoch}`);
+  // A process that was stopped before it announced its master shares its epoch with the next change.
+  const isLater = record.epoch > epoch || (record.epoch === epoch && record.uid !== masterService?.record?.uid);
+  if (isLater && record.uid !== pod.uid) return refused(`the Service already records epoch ${record.epoch}`);
   // Another process may have been faster, but only the one that has promoted knows of the loss.
   if (isEmpty && !record.isEmpty) return undefined;
   return isRouted(service, group, pod, epoch) ? { record, mayBeOwn } : undefined;

@@ -218,6 +218,16 @@ test("old facts are refused if the Service has a record with a higher epoch", as
   expect(api.stored.record?.pod).toBe("b");
 });
 
+test.for([
+  ["are refused if another master was recorded meanwhile", "c", "refused"],
+  ["hold if only the former master's record was renewed", "a", "done"],
+])("old facts with the epoch of the record %s", async ([, meanwhile, outcome]) => {
+  const api = new Api();
+  const context = contextOf(api);
+  await writeRoute(contextOf(api), { ...pod("a"), uid: `uid-${meanwhile}` }, 8, "MasterRouted", "h2");
+  expect((await writeRoute(context, pod("b"), 8, "Recovered", "h3")).outcome).toBe(outcome);
+});
+
 test("if the other handler was faster, nothing more is patched, and the other handler's reason and time stay", async () => {
   const api = new Api();
   const context = contextOf(api);
