@@ -127,6 +127,13 @@ describe("a recovery", () => {
   });
 
   test.each([
+    ["boot=5s", ["Warning: at most the writes that were not yet replicated or saved were lost"]],
+    ["boot=-55s", []],
+  ])("whose ID earlier handlers have recorded gets an answer only while it is recent: %s", (boot, answers) => {
+    expect(answersTo(recovered("6s", boot), recovered("7s", boot))).toEqual(answers);
+  });
+
+  test.each([
     [100, "Warning: all data was lost"],
     [0, "at most the writes of the last 0.5 s were lost"],
   ])("without data, of a group that had %i keys", (keys, answer) => {

@@ -8,7 +8,7 @@ import type { Memory } from "../../../model/memory.ts";
 import { appendfsyncOf } from "../../../model/servers/data-state.ts";
 import type { Change, LossMemory, Share } from "../../../model/servers/loss-memory.ts";
 import type { Loss } from "../../../model/status/master-record.ts";
-import { LOSSES } from "../../../model/timing.ts";
+import { LEADERSHIP, LOSSES } from "../../../model/timing.ts";
 import { dataTime, hasOnlyFiles, isEmptied, isRepaired } from "../data/files.ts";
 import { hasLastMastersFiles, hasLastWrite, isLastMaster, unlessReplaced } from "../data/last-master.ts";
 import { includes, NO_OFFSET, positionOf, reachIn } from "../data/position.ts";
@@ -25,8 +25,7 @@ export function rememberLosses(facts: GroupFacts, found: FoundMaster, before: Me
   const known = { marks: [], wasEmpty: false, ...before.losses, record: before.losses?.record ?? record };
   if (found.kind !== "confirmed") return { ...known, vacancy: vacancyOf(facts, before) };
   const { redis, member } = found;
-  // Handlers that have just started know the last master only from its record. Each promotion changes the replication ID.
-  const isNew = before.master === undefined ? known.record?.replid !== redis.replid : before.master.runId !== redis.runId;
+  const isNew = before.master === undefined ? isNewToRecord(found, known.record, facts) : before.master.runId !== redis.runId;
   const change = isNew ? changeTo(found, facts, known, before.master) : known.change;
   const marks = withMark(known.marks, { at: facts.askedAt ?? facts.at, replid: redis.replid, offset: writesEndOf(redis) });
   const slowest = Math.min(...redis.replicas.filter(({ online }) => online).map(({ offset }) => offset));
@@ -38,6 +37,19 @@ export function rememberLosses(facts: GroupFacts, found: FoundMaster, before: Me
     change: change && withFormerMaster(change, facts),
   };
 }
+
+/**
+ * Handlers that have just started know the last master only from its record. Each promotion changes the replication ID.
+ * Their predecessors may have recorded the ID of a restarted master, and ended before they stored the answer.
+ */
+function isNewToRecord(master: RedisMember, record: MasterRecord | undefined, { wallTime }: GroupFacts): boolean {
+  if (record?.replid !== master.redis.replid) return true;
+  return hasRestarted(master, record) && wallTime - (master.redis.report?.bootedAt ?? 0) < LEADERSHIP.inheritMs;
+}
+
+/** A server that has restarted gets no new record, so the answer for its first start would stand. */
+const hasRestarted = ({ member, redis }: RedisMember, record: MasterRecord): boolean =>
+  member.pod.uid === record.uid && (redis.report?.bootedAt ?? 0) > Date.parse(record.since);
 
 /** A promotion hides where a server's data came from, so that is noted before. */
 function vacancyOf(facts: GroupFacts, { losses, master }: Memory): LossMemory["vacancy"] {
@@ -85,10 +97,9 @@ function changeTo(
   const kept = wasEmpty && isEmpty ? marks.at(-1) : marks.findLast((one) => cut !== undefined && includes(cut, one));
   const wallTimeOf = (at: number): number => facts.wallTime - (facts.at - at);
   const endedAt = master === undefined ? undefined : wallTimeOf(vacancy?.endedAt ?? facts.at);
-  // A server that has restarted gets no new record, so the answer for its first start would stand.
-  const hasRestarted = member.pod.uid === former.uid && (redis.report?.bootedAt ?? 0) > Date.parse(former.since);
   const bound =
-    boundOf(seen, kept && wallTimeOf(kept.at), wallTimeOf(copiedAt), endedAt) ?? (hasRestarted ? WITHOUT_FIGURE : undefined);
+    boundOf(seen, kept && wallTimeOf(kept.at), wallTimeOf(copiedAt), endedAt) ??
+    (hasRestarted({ member, redis }, former) ? WITHOUT_FIGURE : undefined);
   if (bound === undefined) return undefined;
   const loss = { ...bound, at: new Date(facts.wallTime).toISOString(), runId: redis.runId };
   const change = { former, formerRunId: master?.uid === former.uid ? master.runId : undefined, cut, loss };
