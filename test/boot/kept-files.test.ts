@@ -142,7 +142,8 @@ test.concurrent("a master's files are kept in the next pod on its volume too, an
   await follow(third, first);
   await diverge(first, second, "RDB");
   await third.preStop(claimOf(third));
-  for (const pod of [first, third]) {
+  // The replica ends right after its hook, or it could load other files from the restarted master.
+  for (const pod of [third, first]) {
     await crash(pod);
     await rm(join(pod.home, "redis/owner"));
     await start(pod, "RDB");
