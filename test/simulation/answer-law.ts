@@ -33,12 +33,19 @@ export class AnswerLaw {
 
   constructor(group: SimGroup) {
     this.#group = group;
+    this.#lookOften();
+    // After an outage of the API server, the record of an empty start can be replaced within milliseconds.
+    const matches = (service): boolean => masterRecord(service)?.isEmpty === true;
+    group.api.watch({ plural: "services", matches, onEvent: () => this.#look(), broken: () => undefined });
+  }
+
+  #lookOften(): void {
+    this.#group.world.schedule(LOOK_MS, () => this.#lookOften());
     this.#look();
   }
 
   #look(): void {
-    const { api, servers, world, handlers } = this.#group;
-    world.schedule(LOOK_MS, () => this.#look());
+    const { api, servers, handlers } = this.#group;
     const service = api.get("services", NAMESPACE, SERVICE);
     if (service === undefined || service === this.#service) return;
     this.#service = service;
@@ -46,7 +53,10 @@ export class AnswerLaw {
     const record = masterRecord(service);
     const last = this.#reigns.at(-1);
     if (last !== undefined && record === undefined) last.isLast = true;
-    const server = servers.find(({ replid, site }) => replid === record?.replid && site.ip === record.ip);
+    const atAddress = servers.filter(({ site }) => site.ip === record?.ip);
+    // An empty master takes a new replication ID for its first replica, so a late record of that start has an outdated one.
+    const isNewEmptyStart = record?.isEmpty === true && record.since !== last?.record.since;
+    const server = atAddress.find(({ replid }) => replid === record?.replid) ?? (isNewEmptyStart ? atAddress.at(-1) : undefined);
     // An empty start is recorded a moment after its replication ID.
     if (
       last !== undefined &&
