@@ -79,6 +79,13 @@ function shareOf(server: RedisMember, facts: GroupFacts, recorded: MasterRecord,
   return { ...share, lacksMs: policy === "always" ? 0 : LOSSES.unsyncedMs[policy === "everysec" ? policy : "no"] };
 }
 
+/** A successor can crash before its switchover has ended. No round has then read the writes that it took. */
+function hasMissedMaster({ masterService }: GroupFacts, successorUid: string, lastSeen: MasterRecord): boolean {
+  const { record, history = [] } = masterService ?? {};
+  const before = record?.uid === successorUid ? history[0] : record;
+  return before !== undefined && before.uid !== lastSeen.uid && Date.parse(before.since) > Date.parse(lastSeen.since);
+}
+
 /** Returns undefined if nothing is known beyond the master records. */
 function changeTo(
   { member, redis }: RedisMember,
@@ -86,7 +93,7 @@ function changeTo(
   losses: LossMemory,
   master: Memory["master"],
 ): Change | undefined {
-  if (losses.record === undefined) return undefined;
+  if (losses.record === undefined || hasMissedMaster(facts, member.pod.uid, losses.record)) return undefined;
   const { marks, copiedAt = Number.POSITIVE_INFINITY, wasEmpty, vacancy, record: former } = losses;
   const { fork } = positionOf(redis);
   const lastRead = vacancy?.shares.get(redis.runId);
