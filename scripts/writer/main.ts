@@ -85,7 +85,13 @@ async function read(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-createServer((request, response) => {
+/**
+ * The API server's proxy keeps its connections for the next request, and does not repeat a POST. If this side closed an
+ * idle connection, a request that arrives in that moment would fail.
+ */
+const NEVER_CLOSE_IDLE = { keepAliveTimeout: 0, headersTimeout: 0, requestTimeout: 0 };
+
+createServer(NEVER_CLOSE_IDLE, (request, response) => {
   const answer = (status: number, value: unknown): void => {
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(value));
   };

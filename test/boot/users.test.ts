@@ -9,7 +9,7 @@ import { USER } from "../../model/users/separate-users.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { ask } from "./ask.ts";
 import { Handlers } from "./handlers.ts";
-import type { Pod } from "./pod.ts";
+import { GROUP, type Pod } from "./pod.ts";
 import { Running, type Variables } from "./running.ts";
 import { PASSWORD, Sandbox } from "./sandbox.ts";
 import { until } from "./wait.ts";
@@ -124,6 +124,19 @@ async function whole(handlers: Handlers): Promise<Pod> {
   );
 }
 
+/** Stops the handlers, kills the master's pod, and waits until Sentinel has promoted one of the other pods, which it returns. */
+async function failOverWithoutHandlers(handlers: Handlers, master: Pod): Promise<Pod[]> {
+  const rest = handlers.pods.filter((pod) => pod !== master);
+  await Promise.all(rest.map((pod) => pod.seesElectable()));
+  handlers.stop();
+  // Two sentinels that stand at the same moment split the vote, and try again after twice this time.
+  for (const pod of rest) await pod.callSentinel("sentinel", "set", GROUP, "failover-timeout", "3000");
+  master.kill();
+  // The limit outlasts TILT mode, which a sentinel enters for 30 s if it gets no CPU time.
+  await until("an election", async () => (await Promise.all(rest.map((pod) => pod.role()))).includes("master"), 90_000);
+  return rest;
+}
+
 /** Replaces each pod by a new one, as a roll-out does. */
 async function rollOut(sandbox: Sandbox, handlers: Handlers, separate: boolean): Promise<void> {
   for (const old of handlers.pods) {
@@ -230,11 +243,7 @@ test.concurrent("pods with shared and with separate users fail over without redi
     while (kinds.size < 2) {
       const master = await whole(handlers);
       kinds.add(handlers.separate.has(master));
-      await Promise.all(pods.map((pod) => pod.seesElectable()));
-      handlers.stop();
-      master.kill();
-      const rest = pods.filter((pod) => pod !== master);
-      await until("an election", async () => (await Promise.all(rest.map((pod) => pod.role()))).includes("master"), 30_000);
+      await failOverWithoutHandlers(handlers, master);
       await start(handlers, master);
       handlers.start();
     }
@@ -346,11 +355,7 @@ test.concurrent("with separate users a new password in the Secret changes only t
     // Servers and sentinels log in with their own passwords, so a failover must still work while the handlers are down.
     const own = await first.config("masteruser", "masterauth");
     expect(own).toEqual({ masteruser: USER.replica, masterauth: replicaPassword(handlers.systemPassword ?? "") });
-    await Promise.all(pods.map((pod) => pod.seesElectable()));
-    handlers.stop();
-    first.kill();
-    const rest = pods.filter((pod) => pod !== first);
-    await until("an election", async () => (await Promise.all(rest.map((pod) => pod.role()))).includes("master"), 30_000);
+    const rest = await failOverWithoutHandlers(handlers, first);
     await start(handlers, first, { [ENV.password]: "changed" });
     handlers.start();
     const master = await whole(handlers);
