@@ -92,6 +92,15 @@ test("a switchover needs no stored answer, unless the follower has written its r
 });
 
 test.each([
+  ["FailedOver", ["Warning: at most the writes that were not yet replicated or saved were lost"]],
+  ["HandedOver", []],
+])("after a master that no round has seen, only a switchover proves that nothing was lost: %s", (reason, answers) => {
+  const last = failedOver("3s", "replica b 1000 replid=history-2", reason);
+  const history = ["c epoch 7 since=2s reason=HandedOver", "a epoch 7"];
+  expect(answersTo(CALM, { ...last, service: { ...last.service, history } })).toEqual(answers);
+});
+
+test.each([
   ["2s", []],
   ["5s", ["at most the writes of the last 1 s were lost"]],
 ])("the follower stores its answer only if the leader has not: after %s", (at, answers) => {

@@ -79,11 +79,15 @@ function shareOf(server: RedisMember, facts: GroupFacts, recorded: MasterRecord,
   return { ...share, lacksMs: policy === "always" ? 0 : LOSSES.unsyncedMs[policy === "everysec" ? policy : "no"] };
 }
 
-/** A successor can crash before its switchover has ended. No round has then read the writes that it took. */
-function hasMissedMaster({ masterService }: GroupFacts, successorUid: string, lastSeen: MasterRecord): boolean {
+/**
+ * The record of a master between the last one seen and this successor. A master can crash before its switchover has
+ * ended. No round has then read the writes that it took.
+ */
+function missedMaster({ masterService }: GroupFacts, successorUid: string, lastSeen: MasterRecord): MasterRecord | undefined {
   const { record, history = [] } = masterService ?? {};
   const before = record?.uid === successorUid ? history[0] : record;
-  return before !== undefined && before.uid !== lastSeen.uid && Date.parse(before.since) > Date.parse(lastSeen.since);
+  if (before === undefined || before.uid === lastSeen.uid) return undefined;
+  return Date.parse(before.since) > Date.parse(lastSeen.since) ? before : undefined;
 }
 
 /** Returns undefined if nothing is known beyond the master records. */
@@ -93,7 +97,11 @@ function changeTo(
   losses: LossMemory,
   master: Memory["master"],
 ): Change | undefined {
-  if (losses.record === undefined || hasMissedMaster(facts, member.pod.uid, losses.record)) return undefined;
+  if (losses.record === undefined) return undefined;
+  const noticed = { at: new Date(facts.wallTime).toISOString(), runId: redis.runId };
+  const missed = missedMaster(facts, member.pod.uid, losses.record);
+  if (missed !== undefined)
+    return { former: missed, formerRunId: undefined, cut: undefined, loss: { ...WITHOUT_FIGURE, ...noticed } };
   const { marks, copiedAt = Number.POSITIVE_INFINITY, wasEmpty, vacancy, record: former } = losses;
   const { fork } = positionOf(redis);
   const lastRead = vacancy?.shares.get(redis.runId);
@@ -108,7 +116,7 @@ function changeTo(
     boundOf(seen, kept && wallTimeOf(kept.at), wallTimeOf(copiedAt), endedAt) ??
     (hasRestarted({ member, redis }, former) ? WITHOUT_FIGURE : undefined);
   if (bound === undefined) return undefined;
-  const loss = { ...bound, at: new Date(facts.wallTime).toISOString(), runId: redis.runId };
+  const loss = { ...bound, ...noticed };
   const change = { former, formerRunId: master?.uid === former.uid ? master.runId : undefined, cut, loss };
   return master?.replid === cut?.replid ? withLeast(change, master?.writesEndAt ?? 0) : change;
 }
