@@ -10,8 +10,7 @@ import { fromPod, groupEnv, text } from "./env.ts";
 import { END_OF_LOG } from "./redis-container.ts";
 import { containersOf, injectedResources } from "./resources.ts";
 import { bootSecurity } from "./security.ts";
-import type { PodView } from "./view.ts";
-import { commandWords } from "./view.ts";
+import { commandWords, type PodView } from "./view.ts";
 import { tlsMounts } from "./volumes.ts";
 
 /** The arguments of the program. */
