@@ -25,7 +25,8 @@ export interface Request {
 
 /** Enough for a change of the leader. */
 const TAKEN_WITHIN_MS = 120_000;
-const EVERY_MS = 250;
+/** A small restore ends within seconds, so the first polls are quicker. */
+const pollMs = (sinceMs: number): number => (sinceMs < 3000 ? 50 : 250);
 const DETAILS_EVERY_MS = 2000;
 
 function servicePath({ name, namespace, service }: Group): string {
@@ -79,7 +80,7 @@ export async function requestAndFollow(
     throw new Problem(`the handlers did not take the request, so it is withdrawn and nothing was changed. ${why}`, EXIT.refused);
   };
   const follow = async (signal: AbortSignal): Promise<Restoration> => {
-    for (; ; await sleep(EVERY_MS)) {
+    for (; ; await sleep(pollMs(performance.now() - askedAt))) {
       const isLast = signal.aborted;
       const service = await target.kube.get<Service>(path).catch(unlessPassing);
       const record = restorationOf(service);
@@ -97,7 +98,7 @@ export async function requestAndFollow(
     const copying = interruptible(flags.timeout, "the replicas are still in their full sync", async (signal) => {
       while (!(await isInSync(target, group))) {
         signal.throwIfAborted();
-        await sleep(2 * EVERY_MS);
+        await sleep(pollMs(performance.now() - askedAt));
       }
     });
     await progress(`${record.pod} is master; waiting for its replicas`, copying).catch((error: Error) => warn(error.message));
