@@ -56,6 +56,20 @@ const NEED_LINUX = [
   "release/pins",
 ].map((name) => `test/unit/${name}.test.ts`);
 
+/** These unit files take about 10 s or more each. `npm run check` leaves them to `npm test`, to stay within two minutes. */
+const SLOW = [
+  "scenarios/other-applications",
+  "simulation/{password-outage,replay,simulation}",
+  "unit/archive/format",
+  "unit/certs/{group-certificate,keeper}",
+  "unit/cli/inject-input",
+  "unit/handlers/{adopt,handover,tls-bundle}",
+  "unit/kube/lease",
+  "unit/pool/allocation",
+  "unit/runner/failures",
+  "unit/webhook/{fuzz,gate,properties}",
+].map((name) => `test/${name}.test.ts`);
+
 /** How many clusters run the cluster tests side by side (docs/design/kubernetes.md). */
 const CLUSTERS = Number(process.env.REDIS_HA_E2E_CLUSTERS ?? 2);
 
@@ -74,9 +88,10 @@ export default defineConfig({
           ...SHARED_PROCESS,
           name: "unit",
           include: [UNIT_FILES],
-          exclude: [PROCESSES, SIMULATIONS, ...OWN_PROCESS, ...NEED_LINUX],
+          exclude: [PROCESSES, SIMULATIONS, ...OWN_PROCESS, ...NEED_LINUX, ...SLOW],
         },
       },
+      { test: { ...SHARED_PROCESS, name: "slow-unit", include: SLOW } },
       { test: { ...UNIT, name: "unit-isolated", include: OWN_PROCESS } },
       { test: { ...UNIT, name: "linux", include: NEED_LINUX } },
       { test: { ...UNIT, name: "kubectl", include: ["test/kubectl/*.test.ts"] } },

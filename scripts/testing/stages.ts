@@ -75,7 +75,10 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   unit: {
     what: "unit tests, scenarios",
     limitMinutes: 25,
-    from: { quick: vitest("unit*", "default", [], WITH_COMPILE_CACHE) },
+    from: {
+      quick: vitest("unit*", "default", [], WITH_COMPILE_CACHE),
+      core: vitest("*unit*", "default", [], WITH_COMPILE_CACHE),
+    },
   },
   // The simulator has its own clock, so load does not change its results. It gets the CPU time that real servers leave.
   simulation: {
