@@ -1,21 +1,46 @@
 /**
  * Helps to compare two versions of redis-ha: installs an earlier commit, and measures the memory of redis-ha's pods.
  */
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PATH } from "../../kube/paths.ts";
 import type { Pod } from "../../kube/types.ts";
 import { DIST, ROOT } from "../../scripts/bundle/bundle.ts";
 import { release } from "../../scripts/bundle/for-image.ts";
+import { cached } from "../../scripts/cluster/build/artifact.ts";
 import { containerPid, load } from "../../scripts/cluster/cluster.ts";
 import { baseImages, build } from "../../scripts/cluster/images/project.ts";
+import { run } from "../../scripts/cluster/process.ts";
 import { type K8s, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say } from "../../scripts/driver/wait.ts";
-import { buildCommit } from "../earlier.ts";
+import { buildCommit, checkOut } from "../earlier.ts";
+
+const TARGETS = ["redis-ha", "redis-ha-boot"];
+const nameOf = (target: string): string => `registry.invalid/${target}:before`;
 
 /** Installs the images and manifests of a commit into a cluster without redis-ha. Returns the folder of its sources. */
 export async function installCommit(k8s: K8s, cluster: string, commit: string): Promise<string> {
-  say(`building and installing ${commit}`);
+  say(`installing ${commit}`);
+  const sources = checkOut(commit);
+  // The name of a branch would keep the images of its former commit.
+  const hash = (await run("git", ["rev-parse", `${commit}^{commit}`], { cwd: ROOT })).stdout.trim();
+  const images = await cached({
+    path: `project/earlier-${hash}`,
+    what: `build the images of ${commit}`,
+    make: (folder, log) => buildImages(hash, folder, log),
+    kept: 3,
+  });
+  let input = readFileSync(join(sources, "manifests/install.yaml"), "utf8");
+  for (const target of TARGETS) {
+    await load([join(images, `${target}.tar`)], { name: cluster });
+    input = input.replaceAll(new RegExp(`\\S+/${target}:\\S+`, "g"), nameOf(target));
+  }
+  await k8s.kubectl(["apply", "-f", "-"], { input });
+  await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", "--timeout=120s"], { timeoutMs: 130_000 });
+  return sources;
+}
+
+async function buildImages(commit: string, folder: string, log: string): Promise<void> {
   const context = buildCommit(commit);
   const dockerfile = dockerfileFor(context);
   // Copy in any missing files that the Dockerfile needs.
@@ -26,16 +51,9 @@ export async function installCommit(k8s: K8s, cluster: string, commit: string): 
   if (!isOwnDockerfile) cpSync(join(ROOT, "docker"), join(context, "docker"), { recursive: true, force: false });
   // The list of files that the build sees must belong to the Dockerfile.
   cpSync(join(ROOT, ".dockerignore"), join(context, ".dockerignore"), { force: !isOwnDockerfile });
-  let input = readFileSync(join(context, "manifests/install.yaml"), "utf8");
-  for (const target of ["redis-ha", "redis-ha-boot"]) {
-    const [name, file] = [`registry.invalid/${target}:before`, join(context, `${target}.tar`)];
-    await build({ context, dockerfile, target, name, file, log: `${file}.log` });
-    await load([file], { name: cluster });
-    input = input.replaceAll(new RegExp(`\\S+/${target}:\\S+`, "g"), name);
-  }
-  await k8s.kubectl(["apply", "-f", "-"], { input });
-  await k8s.kubectl(["-n", SYSTEM, "rollout", "status", "deployment", "--timeout=120s"], { timeoutMs: 130_000 });
-  return context;
+  mkdirSync(folder);
+  for (const target of TARGETS)
+    await build({ context, dockerfile, target, name: nameOf(target), file: join(folder, `${target}.tar`), log });
 }
 
 /** The commit's own Dockerfile, unless it needs a base image for which scripts/cluster has no stand-in. */
