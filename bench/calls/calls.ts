@@ -61,7 +61,10 @@ export function ofManifests(): Call[] {
 
 const PLAIN = "kubectl exec -i deployment/plain --";
 
-/** @param lose deletes the keys `few:*` of the group `cache`, which has had them at `moment` */
+/** The file with the options `--since` and `--until` for the last deletion. */
+export const PERIOD_FILE = "period";
+
+/** @param lose deletes the keys `few:*` of the group `cache`, which has had them at `moment`, and writes PERIOD_FILE */
 export function ofKeys(moment: string, lose: () => Promise<unknown>): Call[] {
   const backup = way("backup", "redis-ha backup cache live.rdb --yes");
   const backupTo = way("backup --to", `redis-ha backup cache past.rdb --to ${moment} --yes`);
@@ -77,6 +80,7 @@ export function ofKeys(moment: string, lose: () => Promise<unknown>): Call[] {
     call("archive", "archive cache", GET_PODS),
     call("archive --find", "archive cache --find 'few:*'", backup),
     { ...call("restore --keys", `restore cache --to ${moment} --keys 'few:*' --yes`, backupTo), prepare: lose },
+    { ...call("undo", `undo cache $(cat ${PERIOD_FILE}) --yes`, backupTo), prepare: lose },
     { ...restore, baseline: way("DEBUG RELOAD", reload) },
     call("restore --to", `restore cache --to ${moment} --yes`, restore),
     call("switchover", "switchover cache --yes", restart),

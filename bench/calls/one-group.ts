@@ -14,7 +14,7 @@ import { giveStoreLogin, startStore } from "../../scripts/driver/store.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import type { Random } from "../../test/simulation/world/random.ts";
 import { forEachKey } from "../keys.ts";
-import { ofGroups, ofKeys, ofManifests, ofRealPods, withoutInput } from "./calls.ts";
+import { ofGroups, ofKeys, ofManifests, ofRealPods, PERIOD_FILE, withoutInput } from "./calls.ts";
 import type { Stopwatch } from "./stopwatch.ts";
 
 const CLUSTER = "bench-calls";
@@ -88,7 +88,15 @@ async function withKeys(stopwatch: Stopwatch, group: Group, count: number, rando
   await stopwatch.shell(
     "redis-ha backup cache live.rdb --yes; kubectl exec -i deployment/plain -- sh -c 'cat >/tmp/dump.rdb && redis-cli debug reload nosave' <live.rdb",
   );
-  for (const call of ofKeys(new Date().toISOString(), () => onKeys(FEW, "redis.call('DEL', key)"))) {
+  const lose = async (): Promise<void> => {
+    // The period must not reach back to the call that has brought these keys back.
+    await untilArchived(group);
+    const since = new Date().toISOString();
+    await onKeys(FEW, "redis.call('DEL', key)");
+    await untilArchived(group);
+    writeFileSync(join(stopwatch.folder, PERIOD_FILE), `--since ${since} --until ${new Date().toISOString()}`);
+  };
+  for (const call of ofKeys(new Date().toISOString(), lose)) {
     await untilWhole(group);
     await stopwatch.time(counted(count, "key"), [call]);
   }
