@@ -56,7 +56,7 @@ const NEED_LINUX = [
   "release/pins",
 ].map((name) => `test/unit/${name}.test.ts`);
 
-/** These unit files take about 10 s or more each. `npm run check` leaves them to `npm test`, to stay within two minutes. */
+/** These unit files take about 10 s or more each. Only `npm test -- --all` runs them, so that the smaller sizes stay quick. */
 const SLOW = [
   "scenarios/other-applications",
   "simulation/{password-outage,replay,simulation}",

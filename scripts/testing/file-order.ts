@@ -8,7 +8,7 @@ import { readDurations } from "./durations.ts";
  * The first two choose the address of a node's next pod.
  * In `guard-pause` only the guard may cause the failover, and its peers do not rely on a guard that waits for the CPU.
  * The admissions of `webhook-rollout` fill both cores, and a webhook without CPU time fails its readiness probe.
- * Two journeys with their clients, Prometheus and a browser fill them too. Beside another file each step takes four times as long.
+ * Journeys with their clients, Prometheus and a browser fill them too. Beside another file each step takes four times as long.
  * The tests of rights are last, because they check the API requests of the whole run against the RBAC rules.
  */
 const ALONE = ["address-reuse", "strangers", "guard-pause", "webhook-rollout", "journeys/", "rights.", "rights-used"];

@@ -77,14 +77,14 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 25,
     from: {
       quick: vitest("unit*", "default", [], WITH_COMPILE_CACHE),
-      core: vitest("*unit*", "default", [], WITH_COMPILE_CACHE),
+      all: vitest("*unit*", "default", [], WITH_COMPILE_CACHE),
     },
   },
   // The simulator has its own clock, so load does not change its results. It gets the CPU time that real servers leave.
   simulation: {
     what: "simulated groups with faults",
     limitMinutes: 40,
-    inBackgroundUntil: "parts",
+    inBackgroundUntil: "cluster",
     lowestPriority: true,
     from: {
       quick: program(["test/simulation/main.ts", "--seeds", SEEDS.quick]),
@@ -162,12 +162,6 @@ export const STAGES: Readonly<Record<string, Stage>> = {
     limitMinutes: 20,
     needs: ["debian", "kubernetes"],
     from: { all: vitest("kubectl", "default") },
-  },
-  hostile: {
-    what: "servers that misbehave on purpose",
-    limitMinutes: 10,
-    needs: ["debian"],
-    from: { all: vitest("hostile", "verbose") },
   },
   cluster: {
     what: "groups on a real Kubernetes cluster",

@@ -19,6 +19,7 @@ const vitest = (project: string, ...filter: string[]): ScriptCall => [...vitestC
 export const SUITES: Readonly<Record<string, Suite>> = {
   npm: { what: "a new clone with npm 9 and npm 10", call: vitest("npm") },
   fuzz: { what: "100,000 mutated reviews, then raw bytes over TLS", call: ["test/unit/webhook/fuzz/run.ts"] },
+  hostile: { what: "servers that misbehave on purpose", call: vitest("hostile") },
   simulation: { what: "2,000 simulated groups with faults", call: ["test/simulation/main.ts", "--seeds", "2000"] },
   mutants: { what: "break one rule at a time, until the simulator finds it", call: ["test/simulation/try-mutants.ts"] },
   "file-mutants": {

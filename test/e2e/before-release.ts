@@ -55,8 +55,10 @@ export const BEFORE_RELEASE: readonly string[] = [
   "who-can",
   // Rarer shapes of workloads, and rarer set-ups.
   "adoption-facts",
+  "adoption-memory",
   "archive-one-pod",
   "default-deny",
+  "journeys/other-shops",
   "own-file",
   "own-network-policy",
   "password-steps-failover",
@@ -67,11 +69,14 @@ export const BEFORE_RELEASE: readonly string[] = [
   "tls-adoption",
   "twins",
   // Rarer faults and changes. A lower layer checks their decisions.
+  "crash-way-back",
   "disruption",
   "journeys/scaling",
   "leave-group",
   "long-work",
+  "open-connections",
   "refused-writes",
   "spread",
   "volume-faults",
+  "way-back",
 ];

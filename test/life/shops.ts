@@ -127,10 +127,8 @@ function shop(shape: Shape, extras: Extras = {}): Application & { readonly shape
 
 /** By the journey that they take. */
 export const SHOPS = {
-  releases: [
-    shop(["StatefulSet", "snapshots", "password", "TCP", "Valkey"]),
-    shop(["Deployment", "append-only", "ACL", "TCP", "Redis 8"]),
-  ],
+  releases: [shop(["Deployment", "append-only", "ACL", "TCP", "Redis 8"])],
+  otherReleases: [shop(["StatefulSet", "snapshots", "password", "TCP", "Valkey"])],
   files: [
     shop(["StatefulSet", "append-only", "no login", "TCP", "Valkey"]),
     shop(["Deployment", "append-only", "password", "TLS", "Redis 7"]),
@@ -141,8 +139,6 @@ export const SHOPS = {
   ],
   memory: [shop(["Deployment", "no volume", "ACL", "TLS", "Valkey"])],
   undo: [shop(["StatefulSet", "snapshots", "password", "TLS", "Redis 8"], { security: "restricted", hasArchive: true })],
-  nodes: [
-    shop(["Deployment", "no volume", "no login", "TCP", "Redis 7"], { hasDatabase: true, isWatched: true }),
-    shop(["StatefulSet", "no volume", "password", "TCP", "Redis 8"], { hasExporter: true }),
-  ],
+  nodes: [shop(["Deployment", "no volume", "no login", "TCP", "Redis 7"], { hasDatabase: true, isWatched: true })],
+  otherNodes: [shop(["StatefulSet", "no volume", "password", "TCP", "Redis 8"], { hasExporter: true })],
 };

@@ -1,21 +1,7 @@
 /** What a team rolls out (test/life/README.md). */
+import { STEPS } from "../../life/journeys.ts";
 import { live } from "../../life/live.ts";
 import { SHOPS } from "../../life/shops.ts";
-import {
-  ADOPTION,
-  BAD_RELEASE,
-  CRASH,
-  LEAVING,
-  NEW_IMAGE,
-  NEW_PASSWORD,
-  PASSWORD_ROLLBACK,
-  PLAIN,
-  SAME_FILE,
-} from "../../life/steps.ts";
 import { ownCluster } from "../lib/clusters.ts";
 
-live(
-  SHOPS.releases,
-  [PLAIN, ADOPTION, SAME_FILE, BAD_RELEASE, NEW_IMAGE, NEW_PASSWORD, PASSWORD_ROLLBACK, CRASH, LEAVING],
-  ownCluster,
-);
+live(SHOPS.releases, STEPS.releases, ownCluster);

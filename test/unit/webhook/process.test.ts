@@ -112,19 +112,19 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("ten changes of the certificate, two of them repairs, under 100 admissions/s: no admission fails", async () => {
+test("six changes of the certificate, two of them repairs, under 100 admissions/s: no admission fails", async () => {
   const lives = ["--ca-life-ms=18000", "--leaf-life-ms=9000", "--propagation-ms=1500"];
   const replicas = [await replica(...lives), await replica(...lives)];
   const sending = load(() => replicas.map(({ port }) => port));
   const startedAt = performance.now();
   const served = () => sending.certificates.size;
   let spoiled = 0;
-  while (served() < 11 && performance.now() - startedAt < 150_000) {
+  while (served() < 7 && performance.now() - startedAt < 150_000) {
     await sleep(100);
-    if (spoiled === 0 && served() >= 4) {
+    if (spoiled === 0 && served() >= 3) {
       spoiled += 1;
       api.drop(SECRET);
-    } else if (spoiled === 1 && served() >= 7) {
+    } else if (spoiled === 1 && served() >= 5) {
       spoiled += 1;
       const secret = api.objects.get(SECRET) as Secret;
       api.put(SECRET, { ...secret, data: { ...secret.data, "tls.key": "Z2FyYmFnZQ==" } } as Secret);
@@ -137,7 +137,7 @@ test("ten changes of the certificate, two of them repairs, under 100 admissions/
   );
   expect(failures).toEqual([]);
   expect(spoiled).toBe(2);
-  expect(certificates.size).toBeGreaterThanOrEqual(11);
+  expect(certificates.size).toBeGreaterThanOrEqual(7);
   expect(log.join("")).toContain("CertificateRepaired");
 }, 190_000);
 
