@@ -36,12 +36,14 @@ export async function copyUsers(context: ActContext, { from, member, changes, sa
   if (link === undefined) return refused(`redis-ha is not connected to ${name}`);
   const answered = await sendUsers(serverOf(context, from).link, link, changes);
   await sendLogins(link, answered, ownRedis(member)?.users);
-  const isComplete = answered.length === changes.length;
+  const answeredNames = new Set(answered.map((change) => change.name));
+  const unanswered = changes.filter((change) => !answeredNames.has(change.name));
+  const isComplete = unanswered.length === 0;
   // Read the result at once: whatever differs in a later reading is the work of a client.
   const [list, saved] = await link.all(save && isComplete ? [ALL_USERS, ["ACL", "SAVE"]] : [ALL_USERS]);
   const isSaveAnswered = saved !== undefined && (!(saved instanceof Error) || isRefusal(saved));
   const reader = context.links.usersAt(address);
-  reader?.readAgain(answered, isSaveAnswered);
+  reader?.readAgain(answered, isSaveAnswered, unanswered);
   reader?.take(link, list, ownRedis(member)?.runId);
   reportUsers(context, "the group", name, answered);
   if (saved instanceof Error && isSaveAnswered)

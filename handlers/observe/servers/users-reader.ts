@@ -72,6 +72,8 @@ export class UsersReader {
   #countedAt = Number.NEGATIVE_INFINITY;
   /** the changes that were sent to the server after the last reading */
   #sent: UserChange[] = [];
+  /** those whose answer has not come in time. The server may have carried them out all the same */
+  #unanswered: readonly UserChange[] = [];
   #isOutdated = false;
 
   /** Whether the users are known, so that ALL_USERS can go with the round's other commands. */
@@ -125,6 +127,8 @@ export class UsersReader {
     const changed = new Set(before === undefined ? [] : userChanges(users, before.rules).map(({ name }) => name));
     const kinds = Array.isArray(list) ? unknownKinds(list) : [];
     const isOpen = Array.isArray(list) && isOpenToAll(list);
+    const late = this.#unanswered.filter(({ name }) => changed.has(name));
+    this.#unanswered = [];
     this.#isOutdated = false;
     if (
       changed.size === 0 &&
@@ -136,7 +140,9 @@ export class UsersReader {
     // ACL SAVE usually follows a change at once.
     if (changed.size > 0) this.#countedAt = Number.NEGATIVE_INFINITY;
     // A third login comes from a client that has changed the user after redis-ha.
-    const results = this.#sent.filter(({ name, rules }) => !changed.has(name) || haveSameLogin(users.get(name), rules));
+    const results = [...this.#sent, ...late].filter(
+      ({ name, rules }) => !changed.has(name) || haveSameLogin(users.get(name), rules),
+    );
     const settled = [
       ...[...(before?.settled ?? [])].filter(([name]) => !changed.has(name)),
       ...results.map(({ name, rules }) => [name, rules] as const),
@@ -173,13 +179,15 @@ export class UsersReader {
     this.#fact = undefined;
     this.#bytes = 0;
     this.#sent = [];
+    this.#unanswered = [];
     this.#isOutdated = false;
     this.#notBefore = steadyNow() + pauseMs;
   }
 
-  /** Notes that the server has answered these changes, and makes the next round read the result. */
-  readAgain(sent: readonly UserChange[] = [], isSaved = false): void {
+  /** Notes which changes the server has answered and which not, and makes the next round read the result. */
+  readAgain(sent: readonly UserChange[] = [], isSaved = false, unanswered: readonly UserChange[] = []): void {
     if (typeof this.#fact !== "object") return;
+    this.#unanswered = [...this.#unanswered, ...unanswered].slice(-MAX_USERS.count);
     this.#sent = [...this.#sent, ...sent].slice(-MAX_USERS.count);
     this.#isOutdated = true;
     if (isSaved) this.#fact = { ...this.#fact, isSaved };

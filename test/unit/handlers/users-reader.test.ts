@@ -71,3 +71,16 @@ test("rules that the server prints in other words count as settled, until that u
   reader.take(link, [DEFAULT], "one");
   expect(settled()).toEqual([]);
 });
+
+test.each([
+  ["has been carried out", ["user a on #new -@all +get"], [["a", "on #new +get"]]],
+  ["has not arrived, so it must be sent again", ["user a on #old"], []],
+  ["was followed by a client's", ["user a on #third -@all +get"], []],
+  ["has not arrived, and a client sets that password later", ["user a on #old", "user a on #new"], []],
+])("a change whose answer is late is told from a client's: it %s", async (_, readings, settled) => {
+  const { reader, link } = await readerOf({ "ACL LIST": [DEFAULT, "user a on #old"] });
+  reader.readAgain([], false, [{ name: "a", rules: "on #new +get" }]);
+  reader.take(link, new Error("Command timed out"), "one");
+  for (const user of readings) reader.take(link, [DEFAULT, user], "one");
+  expect([...(reader.of("one") as UsersFact).settled]).toEqual(settled);
+});
