@@ -84,7 +84,7 @@ export const STAGES: Readonly<Record<string, Stage>> = {
   simulation: {
     what: "simulated groups with faults",
     limitMinutes: 40,
-    inBackgroundUntil: "cluster",
+    inBackgroundUntil: "parts",
     lowestPriority: true,
     from: {
       quick: program(["test/simulation/main.ts", "--seeds", SEEDS.quick]),
