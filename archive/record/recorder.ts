@@ -310,7 +310,9 @@ export class Recorder {
       // One break of the snapshot's link is no problem: every failover causes it.
       const wasInterrupted = signal.aborted || error instanceof LinkError;
       const why = signal.aborted ? "the recording was interrupted" : textOf(error);
-      if (!wasInterrupted || this.#baseRetry.pauseMs > 0) this.#problems.base = `a base was not stored: ${why}`;
+      const problem = `a base was not stored: ${why}`;
+      this.#options.log?.(problem);
+      if (!wasInterrupted || this.#baseRetry.pauseMs > 0) this.#problems.base = problem;
       const pauseMs = Math.min(2 * this.#baseRetry.pauseMs || baseRetryMs, longestBaseRetryMs);
       this.#baseRetry = { at: performance.now() + pauseMs, pauseMs };
     }

@@ -10,12 +10,15 @@ export class StoreError extends Error {
 
   constructor(code: string, message: string, status = 0) {
     super(message);
-    this.isTransient = isSilence(code) || code === "RequestTimeout" || TRANSIENT_STATUS.includes(status);
+    this.isTransient = isSilence(code) || CUT_BODY.includes(code) || TRANSIENT_STATUS.includes(status);
     this.code = code;
   }
 }
 
 const NO_ANSWER = /^(ECONN\w+|EPIPE|ETIMEDOUT|E\w+UNREACH|EAI_AGAIN|TimeoutError|AbortError|ERR_STREAM_PREMATURE_CLOSE)$/;
+
+/** A store that has stalled while it read a request gives up on its body, and answers with status 400. */
+const CUT_BODY: readonly string[] = ["RequestTimeout", "IncompleteBody"];
 
 const TRANSIENT_STATUS: readonly number[] = [408, 429, 500, 502, 503, 504];
 

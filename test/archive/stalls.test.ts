@@ -100,7 +100,7 @@ async function writeFor(master: Server, recorded: Server, seconds: number): Prom
   }
 }
 
-test("the archiver bridges a stall of over a minute in its base, under 15 MB/s, in bounded memory", {
+test("the archiver bridges a stall of over a minute in its base, with 525 MB of writes, in bounded memory", {
   timeout: 1_200_000,
 }, async ({ expect, annotate }) => {
   await using s3 = await startStore("minio");
@@ -114,7 +114,8 @@ test("the archiver bridges a stall of over a minute in its base, under 15 MB/s, 
   await pod.until("the base", ({ recording }) => (recording?.progress?.done ?? 0) > 20 * MB);
   s3.setStalled(true);
   const stalledAt = Date.now();
-  await writeFor(master, pod.server, 65);
+  // These are more bytes than the bound of the memory, and more seconds than the server's repl-timeout.
+  await Promise.all([writeFor(master, pod.server, 35), pause(65_000)]);
   s3.setStalled(false);
   const backAt = Date.now();
   await writeFor(master, pod.server, 5);
@@ -123,7 +124,7 @@ test("the archiver bridges a stall of over a minute in its base, under 15 MB/s, 
   const status = await readFile(`/proc/${pod.process.pid}/status`, "utf8");
   const peakMiB = Number(/^VmHWM:\s*(\d+) kB/m.exec(status)?.[1]) / 1024;
   await annotate(`stall ${backAt - stalledAt} ms, caught up after ${Date.now() - backAt} ms, peak ${peakMiB.toFixed(0)} MiB`);
-  expect(pod.log).not.toContain("interrupted");
+  expect(pod.log).not.toMatch(/interrupted|not stored/);
   expect(await pod.server.info("sync_full")).toBe("1");
   // The container's default limit is 512 MiB.
   expect(peakMiB).toBeLessThan(400);

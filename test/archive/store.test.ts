@@ -83,6 +83,19 @@ test("a web server that is no store is not an empty archive", async () => {
   await expect(plan(store)).rejects.toMatchObject(unreachable(/does not answer like S3/));
 });
 
+test.for([
+  { code: "IncompleteBody", outcome: SMALL[0].length },
+  { code: "InvalidRequest", outcome: "InvalidRequest" },
+])("a patient upload that a stand-in once answers with $code ends with $outcome", async ({ code, outcome }) => {
+  let requests = 0;
+  using front = await listen((asked, answer) => {
+    if (requests++ > 0) forwardTo(minio)(asked, answer);
+    else answer.writeHead(400).end(`<Error><Code>${code}</Code></Error>`);
+  });
+  const store = openStore({ ...minio.location(), endpoint: front.endpoint }, minio.secretFolder);
+  expect(await store.put("base", SMALL, undefined, 10_000).catch((error) => error.code)).toBe(outcome);
+});
+
 test("lists more than a page", async () => {
   const store = openStore(garage.location(), garage.secretFolder);
   const keys = Array.from({ length: STORE.pageSize + 10 }, (_, index) => String(10_000 + index));
