@@ -149,8 +149,9 @@ prepare_final_save() {
     while read -r ip port _; do cli 1 "$ip" "$port" config set $ENDING_MARK $MARK_SAVE_NOW >/dev/null & done
     wait
   }
-  # A replica that outlived this master would be promoted for nothing.
-  sleep 0.5
+  # A replica that outlived this master would be promoted for nothing. Each falls silent at the end of its hook.
+  wait_until=$(($(now) + 2))
+  while [ "$(now)" -le $wait_until ] && line "$ending" | cut -d ' ' -f 1,2 | with_fate | grep -q ' ends$'; do nap; done
 }
 
 # Prints `IP PORT` of the master, if this replica is connected to it and has all its data in the append-only file. A

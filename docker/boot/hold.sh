@@ -19,6 +19,10 @@ hold() {
 
 pause_writes() { [ "$(own client pause "$1" write)" = OK ]; }
 
+# The kubelet's SIGTERM can come seconds after the hook. A promotion in that time would change the files that the note of
+# the stop describes, and would count as a failover with an unknown loss. A paused server still saves and ends at SIGTERM.
+fall_silent() { own client pause $pause_ms all >/dev/null; }
+
 disconnect_clients() {
   own client kill type normal skipme yes >/dev/null
   own client kill type pubsub >/dev/null

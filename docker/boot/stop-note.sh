@@ -5,7 +5,7 @@
 #
 #   STOPPED_AT RDB_TIME AOF_TIME FINAL       times in seconds, and the result of final_position or `-`
 #   rdb IDENTITY POSITION                    the present snapshot, and what the final save will have in its header
-#   aof IDENTITY BYTES                       absent if the append-only file is not the running server's
+#   aof IDENTITY BYTES                       absent if the server may not leave this append-only file
 
 # How many bytes at the end of each file make its identity. A snapshot ends with the checksum of its content.
 IDENTITY_BYTES=4096
@@ -53,7 +53,7 @@ final_position() {
     [ "$(field master_repl_offset)" -ge "$last_offset" ] 2>/dev/null || return 1
   fi
   # A rewrite may be the first one after a full sync, and until that ends there is no append-only file.
-  ! line "$info" | grep -Eqx 'aof_rewrite_(in_progress|scheduled):1|aof_last_write_status:err' || return 1
+  ! is_rewriting && [ "$(field aof_last_write_status)" != err ] || return 1
   line "$(field master_replid):$(field master_repl_offset)"
 }
 
@@ -67,8 +67,11 @@ position_of_save() {
   fi
 }
 
-# Prints the line `aof`, unless the sizes show that somebody has replaced the files beside the running server.
+is_rewriting() { line "$info" | grep -Eqx 'aof_rewrite_(in_progress|scheduled):1'; }
+
+# Prints the line `aof`, unless a rewrite may still replace the files, or the sizes show that somebody has done so.
 aof_line() {
+  ! is_rewriting || return 0
   least=$(field aof_current_size)
   all_bytes=$(aof_files | while IFS= read -r name; do bytes_of "$name"; done | awk '{ sum += $1 } END { printf "%.0f", sum }')
   [ -n "$least" ] && [ "$all_bytes" -ge "$least" ] || return 0

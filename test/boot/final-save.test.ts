@@ -1,12 +1,12 @@
 /** A master with a volume does not spend the time for its final save on waiting for a successor. */
-import { realpath } from "node:fs/promises";
+import { readFile, realpath } from "node:fs/promises";
 import { describe, expect, type TestContext, test } from "vitest";
 import { ENV } from "../../model/names.ts";
 import { sandboxOf } from "./crashed-pod.ts";
 import { startPair } from "./pair.ts";
 import type { Pod } from "./pod.ts";
 import type { Variables } from "./running.ts";
-import { until } from "./wait.ts";
+import { pause, until } from "./wait.ts";
 
 const SAVES = "so this server stops the writes and saves to its volume";
 const NOBODY = `redis-ha: prestop: no other server stays, ${SAVES}\n`;
@@ -50,12 +50,16 @@ describe.concurrent.for(["redis 7.0", "redis 8.8", "valkey 9.1"])("%s", (name) =
       "min-replicas-max-lag": "0",
       "shutdown-timeout": "0",
     });
-    expect(await replica.config("cluster-announce-bus-port")).toEqual({ "cluster-announce-bus-port": "2" });
+    // The SIGTERM is late, and a sentinel tries to promote the replica meanwhile.
+    const { master_replid: replid } = await master.info("replication");
+    await Promise.race([replica.call("replicaof", "no", "one").catch(() => undefined), pause(300)]);
     for (const pod of [replica, master]) pod.sentinel.kill();
     for (const pod of [replica, master]) {
       await restart(pod);
       expect((await pod.info("keyspace")).db0).toMatch(/^keys=3,/);
-      expect(Number((await pod.info("replication")).master_repl_offset)).toBeGreaterThan(written);
+      const position = await pod.info("replication");
+      expect(position.master_replid).toBe(replid);
+      expect(Number(position.master_repl_offset)).toBeGreaterThan(written);
       pod.kill();
     }
   });
@@ -102,16 +106,29 @@ test.concurrent("a master with a volume still hands over to a replica that stays
   expect(await replica.role()).toBe("master");
 });
 
+async function withAppendOnlyFile(pod: Pod): Promise<void> {
+  await pod.call("config", "set", "appendonly", "yes");
+  await until("the append-only file", async () => {
+    const { aof_rewrite_in_progress: runs, aof_rewrite_scheduled: waits } = await pod.info("persistence");
+    return runs === "0" && waits === "0";
+  });
+}
+
+test.concurrent("the note of a stop does not describe an append-only file that a rewrite is about to replace", async (context) => {
+  const [, replica] = await pair(context);
+  const noteOfHook = async () => {
+    await replica.preStop(await onClaim(replica, 30));
+    return await readFile(`${replica.data}/.redis-ha-stop.rdb`, "utf8");
+  };
+  await withAppendOnlyFile(replica);
+  expect(await noteOfHook()).toMatch(/^aof /m);
+  await replica.call("config", "set", "rdb-key-save-delay", String(120_000_000));
+  await replica.call("bgrewriteaof");
+  expect(await noteOfHook()).not.toMatch(/^aof /m);
+});
+
 describe.concurrent("the final snapshot of a replica", () => {
   const SKIPS = "no final snapshot";
-
-  async function withAppendOnlyFile(pod: Pod): Promise<void> {
-    await pod.call("config", "set", "appendonly", "yes");
-    await until("the append-only file", async () => {
-      const { aof_rewrite_in_progress: runs, aof_rewrite_scheduled: waits } = await pod.info("persistence");
-      return runs === "0" && waits === "0";
-    });
-  }
 
   /** Runs the hook and ends the server, as the kubelet does. */
   async function stop(pod: Pod) {

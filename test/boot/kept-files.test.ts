@@ -364,7 +364,7 @@ asRoot(
 /** Ends the servers as a scale to 0 does. */
 async function stop(pods: readonly Pod[]) {
   await Promise.all(pods.map((pod) => pod.preStop(claimOf(pod))));
-  for (const pod of pods) await pod.call("shutdown");
+  for (const pod of pods) pod.redis.signal("SIGTERM");
   await Promise.all(pods.map((pod) => pod.redis.ended));
   for (const pod of pods) pod.kill();
 }

@@ -159,6 +159,21 @@ files that the stop has not left are a restore, and those that it has left never
       service: { joined: { data-0: -600s, data-1: -800s } }
       plan: *recovers
 
+a promotion while the pods end does not make the files of the first stop a restore:
+  rounds:
+    - redis:
+        a: replica none 1 keys=7 replid=a aof=-60s saved=-5s stopped=-68s
+        b: replica none 1 keys=7 replid=b aof=-75s saved=-5s stopped=-75s
+      pods: *new
+      claims: *claims
+      pool: { original: data-0, siblings: [data-1], current: [data-0, data-1], hasPlainPod: false }
+      sentinels: *idle
+      service: { selects: x, record: x epoch 7 volume=data-0 since=-62s, joined: { data-0: -600s, data-1: -600s } }
+      plan: *recovers
+    - when: a later pod has run on that PVC
+      redis: { b: replica none 1 keys=1000 replid=b aof=-700s saved=-5s stopped=-700s }
+      plan: *asks
+
 a pod on a replaced PVC does not win by being deleted:
   rounds:
     - redis: { a: replica none 1 keys=1000 replid=a aof=-300s, b: replica none 1 keys=0 replid=b aof=-60s aof-used }

@@ -177,4 +177,7 @@ a running group records its claims:
       sentinels: { a: a 7, b: a 7, c: a 7 }
       service: { selects: a, record: a epoch 7 }
       plan: [record claims data-0 data-1]
+    - when: they form a pool
+      pool: { original: data-0, siblings: [data-1, data-2], current: [data-0, data-1], hasPlainPod: false }
+      plan: [record claims data-0 data-1]
     - { at: 1s, service: { joined: { data-0: 0s, data-1: 0s } }, plan: [] }

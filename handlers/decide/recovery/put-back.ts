@@ -52,9 +52,8 @@ export function joinedAt(facts: GroupFacts, volume: string): number {
 
 /** Whether the volume has run beside a master after the stop that left its files. Its whole folder was then put back. */
 function isOfEarlierStop(facts: GroupFacts, { member, redis }: RedisMember, volume: string): boolean {
-  const record = lastMasterOf(facts);
-  const wasCurrent = volume === record?.volume || knownPool(facts)?.current.includes(volume) === true;
-  const ranAt = wasCurrent ? joinedAt(facts, volume) : (facts.masterService?.joined?.get(volume) ?? 0);
+  // The time of a promotion proves nothing: pods that end together can still elect a master after the first has stopped.
+  const ranAt = facts.masterService?.joined?.get(volume) ?? 0;
   // The present pod does not count: it has started after that stop.
   return member.pod.createdAt > ranAt && (redis.report?.stoppedAt ?? ranAt) + RECOVERY.sameStopMs < ranAt;
 }

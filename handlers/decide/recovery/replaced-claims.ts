@@ -11,7 +11,7 @@ import {
   redisMembers,
   redisUp,
 } from "../../../model/members.ts";
-import type { Notice } from "../../../model/plan.ts";
+import type { Action, Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { contentOf } from "../archive/content.ts";
@@ -24,18 +24,19 @@ import { readyWhileWaiting } from "./ready-while-waiting.ts";
 /** Records which claims run beside the master, and warns of a restored claim that the group would overwrite. */
 export const joinedClaims: Policy = ({ facts, found }) => {
   if (found.kind !== "confirmed" || !facts.leading || facts.masterService === undefined) return NOTHING;
-  // A pool keeps its own record.
-  if (facts.pool !== undefined) return { actions: [], notices: unusedRestore(facts) };
   // The write would make the patch of a hand-over fail with a conflict.
-  if (found.member.pod.terminating) return NOTHING;
-  const { joined = new Map<string, number>() } = facts.masterService;
+  return { actions: found.member.pod.terminating ? [] : recordNewPods(facts), notices: unusedRestore(facts) };
+};
+
+function recordNewPods(facts: GroupFacts): Action[] {
+  const { joined = new Map<string, number>() } = facts.masterService ?? {};
   const added = redisUp(facts).flatMap(({ member: { pod } }): [string, number][] => {
     if (pod.volume === undefined || pod.createdAt <= (joined.get(pod.volume) ?? 0)) return [];
     // The clock of the handlers may be behind that of the API server.
     return [[pod.volume, Math.max(Math.ceil(facts.wallTime), pod.createdAt)]];
   });
-  return added.length === 0 ? NOTHING : { actions: [{ kind: "record-claims", joined: new Map([...joined, ...added]) }] };
-};
+  return added.length === 0 ? [] : [{ kind: "record-claims", joined: new Map([...joined, ...added]) }];
+}
 
 function unusedRestore(facts: GroupFacts): Notice[] {
   const replaced = knownPool(facts)?.replaced;

@@ -75,7 +75,7 @@ function factsOf(volumes: Volumes, row: Row, round: number, promote?: string): G
   const isPool = workload === "Deployment";
   const recorded = {
     record: `${isPowerCut ? "a" : "x"} epoch 7 volume=data-a replid=${volumes.replid} since=${time(volumes.promotedAt)}`,
-    joined: isPool ? undefined : Object.fromEntries(current.map((name) => [name, time(volumes.promotedAt)])),
+    joined: Object.fromEntries(current.map((name) => [name, time(volumes.promotedAt)])),
   };
   const facts = expand({
     at: time(startedAt + round * ROUND_MS),
