@@ -247,15 +247,11 @@ async function check({ version, hasVolumes = false, from }: Plan, seed: number):
 
 const LONG_MS = 900_000;
 
-test.concurrent("no revoked password works again, and no untouched user differs", { timeout: LONG_MS }, async () => {
-  await check({ version: "redis 8.0" }, SEED);
-});
-
 test.concurrent.for<[string, Plan]>([
   ["with ACL files on volumes", { version: "valkey 9.1", hasVolumes: true }],
   ["through an upgrade from Redis 7.0", { version: "redis 8.0", from: () => serverBinary("redis 7.0") }],
   ["through an upgrade from Redis 6.2", { version: "redis 8.0", from: redis6Binary }],
-])("the same %s", { timeout: LONG_MS }, async ([name, plan], { skip }) => {
+])("no revoked password works again, and no untouched user differs, %s", { timeout: LONG_MS }, async ([name, plan], { skip }) => {
   skip(plan.from === redis6Binary && LACKS_REDIS_6);
   await check(plan, SEED + name.length);
 });

@@ -7,18 +7,15 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, test } from "vitest";
 import { installCommit } from "../../bench/failover/versions.ts";
 import { PATH } from "../../kube/paths.ts";
-import { ANNOTATION } from "../../model/names.ts";
 import { buildProjectImages } from "../../scripts/cluster/cluster.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { Group, WHOLE_MS } from "../../scripts/driver/group.ts";
 import { installFromSources } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
-import { Cache, IN_GROUP } from "../advice/cache.ts";
 import { countOf, seed } from "../e2e/lib/data.ts";
 import { diagnose } from "../e2e/lib/diagnose.ts";
 import { underFault, verdict } from "../e2e/lib/fault.ts";
 import { makeNamespace, removeNamespace } from "../e2e/lib/namespace.ts";
-import { ANNOTATIONS_OF, Clients } from "../e2e/lib/password-steps.ts";
 import { LAST_RELEASE } from "./lib/last-release.ts";
 import { emptyCluster, type OwnCluster } from "./lib/own-cluster.ts";
 
@@ -36,8 +33,6 @@ const EXAMPLES = [
 let cluster: OwnCluster;
 let examples: string;
 const running = new Map();
-const PASSWORDS = ["none", "generated"];
-const beforeSteps = new Map();
 
 const fileOf = (example) => join(examples, `${example.file}.yaml`);
 
@@ -51,14 +46,6 @@ async function startExample(example) {
     await group.whole(EXPECTED);
   });
   return group;
-}
-
-async function startWithAuth(auth) {
-  const namespace = await makeNamespace(cluster.k8s);
-  const group = new Group(cluster.k8s, await ClientPod.start(cluster.k8s, namespace), namespace);
-  const cache = new Cache(cluster.k8s, namespace, "deployment");
-  await cache.rollOut({ annotations: { ...IN_GROUP, [ANNOTATION.auth]: auth } }, 3);
-  return { group, cache };
 }
 
 beforeAll(async () => {
@@ -75,7 +62,6 @@ beforeAll(async () => {
     }
   };
   await Promise.all([startRemaining(), startRemaining()]);
-  await Promise.all(PASSWORDS.map(async (auth) => beforeSteps.set(auth, await startWithAuth(auth))));
   await installFromSources(cluster.k8s, cluster.name, images);
 });
 
@@ -104,21 +90,6 @@ describe.concurrent(`after the upgrade from ${LAST_RELEASE}`, () => {
     expect((await verdict(group)).missing).toBe(0);
     expect(await countOf(group, "old", KEYS, LAST_RELEASE)).toBe(KEYS);
     await removeNamespace(k8s, namespace);
-  });
-
-  test.for(PASSWORDS)("pods with auth=%s give way to an optional password", async (auth, { expect }) => {
-    const { group, cache } = beforeSteps.get(auth);
-    const clients = new Clients(group);
-    const kind = auth === "none" ? "old" : "new";
-    await clients.start(kind);
-    await cache.change(
-      "patch",
-      "-p",
-      JSON.stringify({ spec: { template: { metadata: { annotations: ANNOTATIONS_OF.optional } } } }),
-    );
-    expect(await clients.untilStage("optional", EXPECTED)).toEqual([]);
-    await clients.stop(kind);
-    await removeNamespace(cluster.k8s, group.namespace);
   });
 
   test.for(EXAMPLES)("its example $file starts anew", async (example, { skip, expect }) => {

@@ -7,6 +7,7 @@ import { claimsOf } from "../../model/volumes/pool.ts";
 import { poweroff, poweron } from "../../scripts/cluster/cluster.ts";
 import { SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
+import { commandLine } from "../e2e/lib/cli.ts";
 import { BYSTANDER_LABEL } from "./bystander.ts";
 import { type Life, STEP_MS } from "./life.ts";
 import { CLIENT_NODE } from "./running-client.ts";
@@ -60,18 +61,33 @@ const untilGroups = ({ k8s }: World, what: string, check) =>
 
 const nodeOfMaster = ({ master, members }) => members.find(({ pod }) => pod === master)?.node;
 
-/** The node with most masters has no power until each group has a master elsewhere. Returns when it lost its power. */
-export async function failPower(world: World): Promise<number> {
+/** The clients' node keeps its power, so at least one master must run elsewhere. */
+async function untilReadyForFailure(world: World) {
   const groups = await untilGroups(world, "groups that survive any node", ({ survival }) =>
     expect(survival, JSON.stringify(survival)).toMatchObject({ node: true, settled: true }),
   );
+  if (groups.some((group) => nodeOfMaster(group) !== CLIENT_NODE)) return groups;
+  await commandLine(world.cluster).run("switchover", `${groups[0].namespace}/${groups[0].cluster}`, "--yes");
+  return await untilReadyForFailure(world);
+}
+
+/**
+ * The node with most masters has no power until each group has a master elsewhere, and the open pages show trouble.
+ * Returns when it lost its power.
+ */
+export async function failPower(world: World): Promise<number> {
+  const groups = await untilReadyForFailure(world);
   const mastersOn = (node) => groups.filter((group) => nodeOfMaster(group) === node).length;
   const [lost] = NODES.filter((node) => node !== CLIENT_NODE).toSorted((a, b) => mastersOn(b) - mastersOn(a));
   say(`${lost} loses its power, with ${mastersOn(lost)} masters`);
   const others = NODES.filter((node) => node !== lost);
   const failedAt = Date.now();
-  await reboot(world, lost, () =>
-    untilGroups(world, `masters without ${lost}`, (group) => expect(others).toContain(nodeOfMaster(group))),
-  );
+  await reboot(world, lost, async () => {
+    await untilGroups(world, `masters without ${lost}`, (group) => expect(others).toContain(nodeOfMaster(group)));
+    for (const page of world.dashboard.openPages)
+      await waitUntil("a page that shows trouble", STEP_MS, async () =>
+        expect(await page.shown()).toMatchObject({ state: expect.not.stringMatching(/^(ok|unknown)$/), isCurrent: true }),
+      );
+  });
   return failedAt;
 }

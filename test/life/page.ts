@@ -22,6 +22,7 @@ export interface GroupPage {
 }
 
 export interface Dashboard {
+  readonly openPages: ReadonlySet<GroupPage>;
   open(namespace: string, group: string): Promise<GroupPage>;
   close(): Promise<void>;
 }
@@ -43,7 +44,9 @@ function recordWhatIsShown(): void {
 
 export async function openDashboard({ kube }: K8s): Promise<Dashboard> {
   const [server, browser] = await Promise.all([startDashboard(createPodProxy({ kube, system: SYSTEM }), 0), openBrowser()]);
+  const openPages = new Set<GroupPage>();
   return {
+    openPages,
     open: async (namespace, group) => {
       // Painting a large or animated page would take the servers' CPU time.
       const page = await browser.newPage({ reducedMotion: "reduce", viewport: { width: 390, height: 100 } });
@@ -51,12 +54,17 @@ export async function openDashboard({ kube }: K8s): Promise<Dashboard> {
       page.on("pageerror", (error) => scriptErrors.push(String(error)));
       await page.addInitScript(recordWhatIsShown);
       await page.goto(`http://127.0.0.1:${server.port}/#/${namespace}/${group}`, { timeout: 120_000 });
-      return {
+      const opened: GroupPage = {
         scriptErrors,
         shown: () => page.evaluate(() => globalThis.shownSoFar.at(-1)),
         takeHistory: () => page.evaluate(() => globalThis.shownSoFar.splice(0, Infinity, globalThis.shownSoFar.at(-1))),
-        close: () => page.close(),
+        close: () => {
+          openPages.delete(opened);
+          return page.close();
+        },
       };
+      openPages.add(opened);
+      return opened;
     },
     close: async () => {
       await browser.close();

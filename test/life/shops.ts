@@ -129,10 +129,8 @@ function shop(shape: Shape, extras: Extras = {}): Application & { readonly shape
 export const SHOPS = {
   releases: [shop(["Deployment", "append-only", "ACL", "TCP", "Redis 8"])],
   otherReleases: [shop(["StatefulSet", "snapshots", "password", "TCP", "Valkey"])],
-  files: [
-    shop(["StatefulSet", "append-only", "no login", "TCP", "Valkey"]),
-    shop(["Deployment", "append-only", "password", "TLS", "Redis 7"]),
-  ],
+  files: [shop(["Deployment", "append-only", "password", "TLS", "Redis 7"])],
+  otherFiles: [shop(["StatefulSet", "append-only", "no login", "TCP", "Valkey"])],
   scaling: [
     shop(["StatefulSet", "snapshots", "ACL", "TLS", "Redis 7"], { security: "three capabilities" }),
     shop(["Deployment", "snapshots", "no login", "TLS", "Redis 8"], { security: "restricted" }),

@@ -238,8 +238,6 @@ export const POWER_FAILURE: Step = {
   },
   take: async (life) => {
     life.hasCrashed = true;
-    const states = (await life.page?.takeHistory())?.map(({ state }) => state);
-    if (states !== undefined) expect(new Set(states), "the states that the page has shown").not.toEqual(new Set(["ok"]));
     // Nothing closes the connections to a node without power, and these clients have no timeout (docs/clients.md).
     await life.client.call("redeploy", life.login);
   },

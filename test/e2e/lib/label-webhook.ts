@@ -10,7 +10,7 @@ const PORT = 8443;
 const DAY_MS = 86_400_000;
 
 const PROGRAM = `
-require("node:https").createServer({ cert: process.env.CERT, key: process.env.KEY }, async (request, response) => {
+require("node:https").createServer({ cert: process.env.CERT, key: process.env.KEY, keepAliveTimeout: 0 }, async (request, response) => {
   const { uid, object } = (await require("node:stream/consumers").json(request)).request;
   const value = { ...object.metadata.labels, ${ADDED_LABEL}: "shop" };
   const patch = Buffer.from(JSON.stringify([{ op: "add", path: "/metadata/labels", value }])).toString("base64");
