@@ -102,8 +102,8 @@ export default defineConfig({
           name: "simulation",
           include: [SIMULATIONS],
           // `npm test` runs these at the lowest priority, so a test can wait long for the CPU.
-          testTimeout: 2_100_000,
-          hookTimeout: 2_100_000,
+          testTimeout: 4_500_000,
+          hookTimeout: 4_500_000,
         },
       },
       {

@@ -14,7 +14,7 @@ export interface Stage {
   readonly limitMinutes: number;
   /** what the stage needs besides Node */
   readonly needs?: readonly Need[];
-  /** The name of a later stage. If set, this stage runs in the background, and the named stage waits for it. */
+  /** The name of a later stage, or "the end". If set, this stage runs in the background, and the named stage waits for it. */
   readonly inBackgroundUntil?: string;
   /** true: in the background, the stage gets only the CPU time that the other stages do not use */
   readonly lowestPriority?: boolean;
@@ -80,11 +80,12 @@ export const STAGES: Readonly<Record<string, Stage>> = {
       all: vitest("*unit*", "default", [], WITH_COMPILE_CACHE),
     },
   },
-  // The simulator has its own clock, so load does not change its results. It gets the CPU time that real servers leave.
+  // The simulator has its own clock, so load does not change its results. It gets the CPU time that real servers leave,
+  // much of it during the journeys, which wait for rollouts.
   simulation: {
     what: "simulated groups with faults",
-    limitMinutes: 40,
-    inBackgroundUntil: "parts",
+    limitMinutes: 80,
+    inBackgroundUntil: "the end",
     lowestPriority: true,
     from: {
       quick: program(["test/simulation/main.ts", "--seeds", SEEDS.quick]),
