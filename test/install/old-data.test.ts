@@ -1,19 +1,20 @@
-/** The archive and the kept files that the last release has written open after the upgrade. */
+/** Follows docs/upgrade.md there and back, with the archive and the kept files that the last release has written. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { installCommit } from "../../bench/failover/versions.ts";
+import { PATH } from "../../kube/paths.ts";
 import { ClientPod } from "../../scripts/driver/client-pod.ts";
 import { Group, WHOLE_MS } from "../../scripts/driver/group.ts";
-import { installFromSources, signal } from "../../scripts/driver/k8s.ts";
+import { installFromSources, SYSTEM, signal } from "../../scripts/driver/k8s.ts";
 import { archiveAt, untilArchived } from "../../scripts/driver/lost-namespace.ts";
 import { giveStoreLogin, startStore } from "../../scripts/driver/store.ts";
 import { waitUntil } from "../../scripts/driver/wait.ts";
 import { commandLine } from "../e2e/lib/cli.ts";
-import { seed } from "../e2e/lib/data.ts";
-import { CONFIRMED, underFault } from "../e2e/lib/fault.ts";
+import { countOf, seed } from "../e2e/lib/data.ts";
+import { CONFIRMED, underFault, verdict } from "../e2e/lib/fault.ts";
 import { LAST_RELEASE } from "./lib/last-release.ts";
 import { emptyCluster, type OwnCluster } from "./lib/own-cluster.ts";
 
@@ -33,6 +34,13 @@ async function renewPods(): Promise<void> {
   await kubectl("rollout", "restart", "statefulset/store");
   await kubectl("rollout", "status", "statefulset/store", "--timeout=240s");
   await untilWhole();
+}
+
+async function untilSentinelService(isHeadless: boolean): Promise<void> {
+  await waitUntil("the sentinel Service", WHOLE_MS, async () => {
+    const { spec } = await cluster.k8s.kube.get(PATH.services(NAMESPACE, "store-sentinel"));
+    expect(spec.clusterIP === "None").toBe(isHeadless);
+  });
 }
 
 async function backup(...flags): Promise<string> {
@@ -80,4 +88,21 @@ test("the archive and the kept files open after the upgrade, also in new pods", 
   await expectOldData();
   await renewPods();
   await expectOldData();
+});
+
+test(`a group with new pods and a new sentinel Service goes back to ${LAST_RELEASE}`, async () => {
+  await kubectl("delete", "service", "store-sentinel");
+  await untilSentinelService(false);
+  await installCommit(cluster.k8s, cluster.name, LAST_RELEASE);
+  await waitUntil("the end of the newer handlers", WHOLE_MS, async () => {
+    expect((await cluster.k8s.kubectl(["-n", SYSTEM, "get", "pods"])).stdout).not.toContain("Terminating");
+  });
+  await untilWhole();
+  await kubectl("delete", "service", "store-sentinel");
+  await untilSentinelService(true);
+  await renewPods();
+  await underFault(group, "delete the master", EXPECTED, (pod) => cluster.k8s.kube.remove(PATH.pods(NAMESPACE, pod)));
+  await untilArchived(group);
+  expect((await verdict(group)).missing).toBe(0);
+  expect(await countOf(group, "old", KEYS, "after-crash")).toBe(KEYS);
 });
