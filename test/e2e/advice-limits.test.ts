@@ -85,7 +85,8 @@ sideBySide("limits", 4, {
   },
 
   async "a server near its memory limit"(cache) {
-    await cache.start(sized("100mb", { memory: "128Mi" }));
+    // The data alone must pass the warning's 80 %, because the server's overhead varies.
+    await cache.start(sized("104mb", { memory: "128Mi" }));
     await cache.exec("redis-cli", "-r", "1100", "eval", PUSH, "0");
     await followByHand(ADVICE.raiseMemoryOrLimitData(128 * MIB, 64), cache.events, () =>
       cache.rollOut(sized("150mb", { memory: "300Mi" })),

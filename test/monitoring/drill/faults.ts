@@ -126,7 +126,9 @@ export const FAULTS: readonly Fault[] = [
     manifest: async () => quickstart({ [ANNOTATION.auth]: "none" }),
     cause: async ({ kubectl }) => {
       await kubectl("expose", "deployment", "cache", "--name=redis", "--port=6379", "--cluster-ip=None");
-      const write = "trap exit TERM; while sleep 0.5; do timeout 2 redis-cli -h redis incr n; done";
+      // The resolver puts the pods of the own node first, and the master may be the only one there.
+      const anyAddress = '"$(getent hosts redis | shuf -n 1 | cut -d " " -f 1)"';
+      const write = `trap exit TERM; while sleep 0.5; do timeout 2 redis-cli -h ${anyAddress} incr n; done`;
       await kubectl("run", "writer", "--image=docker.io/library/redis:7", "--command", "--", "sh", "-c", write);
       return { words: { SERVICE: "redis" } };
     },
