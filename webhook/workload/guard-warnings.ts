@@ -18,7 +18,7 @@ export function guardWarnings(settings: GroupSettings, pods: number): string[] {
   if (cause === undefined) return [];
   const wait = formatDuration(settings.downAfterMs);
   return [
-    `${cause.key}: this switches the guard off, so a lost master is replaced after ${wait} instead of about 1s`,
+    `${cause.key}: this switches the guard off, so a lost master is replaced after ${wait}, not about 1s`,
     `to keep the guard, ${cause.remedy}. To accept this, set ${ANNOTATION.guard}=disabled`,
   ];
 }

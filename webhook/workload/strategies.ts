@@ -31,8 +31,7 @@ export const NEW_POD_FIRST: RequiredStrategy = {
   name: "new pod first",
   isMetBy: ({ strategy }, replicas) => !endsAllPods(strategy, replicas),
   value: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
-  warning:
-    "spec.strategy: redis-ha sets RollingUpdate with maxSurge 1 and maxUnavailable 0, so that the old pod stays until a new one has its data",
+  warning: "spec.strategy: redis-ha sets RollingUpdate (maxSurge 1, maxUnavailable 0), so a pod stays until its data is copied",
 };
 
 /** Also takes back ONE_BY_ONE from a group that has shrunk, where it would leave too few pods for a failover. */
@@ -88,5 +87,5 @@ export const ONE_AT_A_TIME: RequiredStrategy = {
   isMetBy: (workload, replicas) => !endsMostPods(workload, replicas),
   value: ({ partition }) => ({ type: "RollingUpdate", rollingUpdate: { partition } }),
   warning:
-    "spec.updateStrategy: redis-ha sets RollingUpdate without maxUnavailable, so that most pods keep running and keep the data",
+    "spec.updateStrategy: redis-ha sets RollingUpdate without maxUnavailable, so that most pods keep running with the data",
 };

@@ -14,7 +14,7 @@ function warnings(settings: Readonly<Record<string, string>>, replicas: number):
 
 test("kubectl says what another down-after costs, and how to keep the guard", () => {
   expect(warnings({ "down-after": "15s" }, 3)).toEqual([
-    "redis-ha.io/down-after: this switches the guard off, so a lost master is replaced after 15s instead of about 1s",
+    "redis-ha.io/down-after: this switches the guard off, so a lost master is replaced after 15s, not about 1s",
     "to keep the guard, set redis-ha.io/guard=enabled. To accept this, set redis-ha.io/guard=disabled",
   ]);
 });

@@ -21,8 +21,8 @@ import { mutated, mutations } from "./mutate.ts";
 import { rawCases, sendRaw, UNFINISHED } from "./raw.ts";
 
 const RUNS = Number(process.argv[2] ?? 100_000);
-/** How long to wait for the server to abort an incomplete request. See BODY_MS and IDLE_MS in webhook/http/server.ts. */
-const GIVEN_UP_MS = 110_000;
+/** How long to wait for the server to abort an incomplete request. Node checks IDLE_MS (webhook/http/server.ts) every 30 s. */
+const GIVEN_UP_MS = 140_000;
 const RAW_ROUNDS = Math.max(1, Math.round(RUNS / 5000));
 const seed = Number(process.env.SEED ?? SEED);
 setFlagsFromString("--expose-gc");
