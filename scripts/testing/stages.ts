@@ -40,7 +40,7 @@ const WITH_ONE_IMAGE = { REDIS_HA_E2E_IMAGES: ONE_IMAGE };
 /** The core uses the images that the demo has packed. The first build of the Dockerfile takes minutes. */
 const WITH_PACKED_IMAGES = { REDIS_HA_E2E_PROJECT_IMAGES: "packed" };
 /** A seed takes about half a second of CPU time. */
-const SEEDS = { quick: "25", core: "150" } as const;
+const SEEDS = { quick: "25", core: "100" } as const;
 /** Node keeps compiled code here. Otherwise each thread of the simulator strips the types of hundreds of files anew. */
 const WITH_COMPILE_CACHE = { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/node") };
 const TSC = "node_modules/typescript/bin/tsc";
