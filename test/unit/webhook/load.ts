@@ -14,6 +14,8 @@ export interface LoadOptions {
   readonly ca: () => string;
   readonly servername: string;
   readonly body: string;
+  /** Every so many requests, one gets its own connection. A kept connection never shows a new certificate. */
+  readonly connectsEvery?: number;
 }
 
 export interface LoadResult {
@@ -57,8 +59,10 @@ export function startLoad(options: LoadOptions): Load {
       failures.push(`${Math.round(began - startedAt)} ms, port ${port}: ${why}`);
     };
     return new Promise((resolve) => {
-      const { servername, body } = options;
-      const target = { agent: agentOf(options.ca()), host: "127.0.0.1", port, servername, path: "/mutate/pods", method: "POST" };
+      const { servername, body, connectsEvery } = options;
+      const isOwnConnection = connectsEvery !== undefined && sent % connectsEvery === 0;
+      const agent = isOwnConnection ? new Agent({ ca: options.ca() }) : agentOf(options.ca());
+      const target = { agent, host: "127.0.0.1", port, servername, path: "/mutate/pods", method: "POST" };
       const outgoing = request(
         { ...target, timeout: 5000, headers: { "content-type": "application/json", "content-length": Buffer.byteLength(body) } },
         (incoming) => {

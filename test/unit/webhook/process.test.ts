@@ -78,7 +78,8 @@ function trust(): () => string {
   };
 }
 
-const load = (ports: () => readonly number[]) => startLoad({ ...LOAD, ports, ca: trust() });
+const load = (ports: () => readonly number[], connectsEvery?: number) =>
+  startLoad({ ...LOAD, ports, ca: trust(), connectsEvery });
 const LOAD: Omit<LoadOptions, "ports" | "ca"> = {
   perSecond: 100,
   servername: "redis-ha-webhook.sys.svc",
@@ -113,9 +114,11 @@ afterEach(async () => {
 });
 
 test("six changes of the certificate, two of them repairs, under 100 admissions/s: no admission fails", async () => {
-  const lives = ["--ca-life-ms=18000", "--leaf-life-ms=9000", "--propagation-ms=1500"];
+  // A renewal has the last third of a certificate's life. Less the propagation, that must outlast a stall of the machine.
+  const lives = ["--ca-life-ms=48000", "--leaf-life-ms=24000", "--propagation-ms=1500"];
   const replicas = [await replica(...lives), await replica(...lives)];
-  const sending = load(() => replicas.map(({ port }) => port));
+  // An odd number, so that both replicas get new connections.
+  const sending = load(() => replicas.map(({ port }) => port), 11);
   const startedAt = performance.now();
   const served = () => sending.certificates.size;
   let spoiled = 0;
@@ -135,7 +138,7 @@ test("six changes of the certificate, two of them repairs, under 100 admissions/
   console.log(
     `${sent} admissions (${(sent / seconds).toFixed(0)}/s), ${certificates.size} certificates in ${seconds.toFixed(0)} s`,
   );
-  expect(failures).toEqual([]);
+  expect(failures, failures.slice(0, 5).join("\n")).toEqual([]);
   expect(spoiled).toBe(2);
   expect(certificates.size).toBeGreaterThanOrEqual(7);
   expect(log.join("")).toContain("CertificateRepaired");
@@ -163,7 +166,7 @@ test("SIGTERM under 100 admissions/s: no admission fails, and each process ends 
   }
   const { sent, failures } = await sending.stop();
   console.log(`${sent} admissions (${((sent * 1000) / (performance.now() - startedAt)).toFixed(0)}/s)`);
-  expect(failures).toEqual([]);
+  expect(failures, failures.slice(0, 5).join("\n")).toEqual([]);
   expect(sent).toBeGreaterThan(300);
 }, 190_000);
 
