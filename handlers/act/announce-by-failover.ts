@@ -4,6 +4,7 @@
  * epoch. The policy `priorities` restores the priorities.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { steadyNow } from "../../model/clock.ts";
 import type { Address, MemberFact } from "../../model/facts.ts";
 import { sameAddress } from "../../model/members.ts";
 import { LAST_PRIORITY } from "../../model/servers/announcement.ts";
@@ -134,7 +135,9 @@ async function untilPreferred(
 
 function choiceIn(context: ActContext, { member, replicas }: View, master: Address): Choice {
   const hasEnded = (address: Address): boolean => (context.links.redisLinkAt(address)?.state ?? "refused") === "refused";
-  return choiceOf(replicas, master, periodsOf(member).pingPeriodMs, hasEnded);
+  // Priorities are given back by the actions of earlier rounds.
+  const unchangedMs = steadyNow() - context.facts.at;
+  return choiceOf(replicas, master, { pingPeriodMs: periodsOf(member).pingPeriodMs, unchangedMs, hasEnded });
 }
 
 /**

@@ -44,12 +44,18 @@ export interface Choice {
   readonly isCertain: boolean;
 }
 
-/** @param hasEnded whether the process at this address is known to be gone */
+interface Circumstances {
+  readonly pingPeriodMs: number;
+  /** for this long, redis-ha has given no replica its priority back */
+  readonly unchangedMs: number;
+  /** whether the process at this address is known to be gone */
+  readonly hasEnded: (address: Address) => boolean;
+}
+
 export function choiceOf(
   replicas: readonly ReplicaSeen[],
   wanted: Address,
-  pingPeriodMs: number,
-  hasEnded: (address: Address) => boolean,
+  { pingPeriodMs, unchangedMs, hasEnded }: Circumstances,
 ): Choice {
   const own = replicas.find((one) => sameAddress(one, wanted));
   if (own === undefined || own.priority === 0) return { priority: 0, rivals: [], isCertain: false };
@@ -57,11 +63,15 @@ export function choiceOf(
     flags.includes("s_down") || silentMs > SILENT_PINGS * pingPeriodMs;
   const isDisconnected = ({ flags }: ReplicaSeen): boolean => flags.includes("disconnected");
   // A running replica is disconnected after each CLIENT KILL, and can be back before the sentinel chooses.
-  const isSkipped = (one: ReplicaSeen): boolean => one.priority === 0 || isDown(one) || (isDisconnected(one) && hasEnded(one));
+  const isSkipped = (one: ReplicaSeen): boolean => isDown(one) || (isDisconnected(one) && hasEnded(one));
+  const others = replicas.filter((one) => one !== own);
   // Offsets decide between equal priorities, but the sentinel's are old.
-  const rivals = replicas.filter((one) => one !== own && one.priority <= own.priority);
+  const rivals = others.filter((one) => one.priority <= own.priority);
+  // An older INFO may show a priority that has been given back since. The sentinel can learn that before it chooses.
+  const isOutranked = ({ priority, infoAgeMs }: ReplicaSeen): boolean =>
+    (priority === 0 || priority > own.priority) && infoAgeMs <= unchangedMs;
   // One period less than Sentinel allows, because it chooses two ticks later.
   const isFresh = Math.max(own.silentMs, own.infoAgeMs) < (SILENT_PINGS - 1) * pingPeriodMs;
   const isElectable = isFresh && !isDisconnected(own) && !isDown(own);
-  return { priority: own.priority, rivals, isCertain: isElectable && rivals.every(isSkipped) };
+  return { priority: own.priority, rivals, isCertain: isElectable && others.every((one) => isSkipped(one) || isOutranked(one)) };
 }

@@ -13,13 +13,16 @@ function isCertain(own: Changes, other: Changes, hasEnded = false): boolean {
     { ...WANTED, ...HEALTHY, ...own },
     { ip: "10.0.0.3", port: 6379, ...HEALTHY, ...other },
   ];
-  return choiceOf(replicas, WANTED, 500, () => hasEnded).isCertain;
+  return choiceOf(replicas, WANTED, { pingPeriodMs: 500, unchangedMs: 100, hasEnded: () => hasEnded }).isCertain;
 }
 
 test.each<[string, Changes, boolean]>([
   ["has the same priority", {}, false],
   ["has the last priority", { priority: LAST_PRIORITY }, true],
   ["has priority 0", { priority: 0 }, true],
+  ["had the last priority before this round", { priority: LAST_PRIORITY, infoAgeMs: 600 }, false],
+  ["had priority 0 before this round", { priority: 0, infoAgeMs: 600 }, false],
+  ["is down, and has an old INFO", { flags: ["s_down", "slave"], infoAgeMs: 600 }, true],
   ["is down", { flags: ["s_down", "slave"] }, true],
   ["has missed five pings", { silentMs: 2600 }, true],
   ["runs, and is only disconnected", DISCONNECTED, false],
