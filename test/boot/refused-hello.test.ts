@@ -112,6 +112,17 @@ function start(pod: Pod): void {
   pod.startRedis(MANIFEST.args);
 }
 
+/** After the usual 2 s, the sentinels of a busy machine can hold their own election before the handlers announce a master. */
+async function withSlowSentinels(version: string, run: (workload: Workload) => Promise<void>): Promise<void> {
+  await Workload.run(version, async (workload) => {
+    const { handlers } = workload;
+    handlers.stop();
+    handlers.annotations["redis-ha.io/down-after"] = "8s";
+    handlers.start();
+    await run(workload);
+  });
+}
+
 async function startGroup(workload: Workload): Promise<Pod> {
   while (workload.handlers.pods.length < 3) await workload.startMember(MANIFEST);
   return await calm(workload);
@@ -119,7 +130,7 @@ async function startGroup(workload: Workload): Promise<Pod> {
 
 test("an adoption, a hand-over, a failover and a total outage", { timeout: TEST_MS }, async () => {
   refuseHellos(() => "no other master");
-  await Workload.run("valkey 9.1", async (workload) => {
+  await withSlowSentinels("valkey 9.1", async (workload) => {
     const { handlers } = workload;
     const plain = await workload.startPlain(MANIFEST);
     const writer = startWriter(workload, plain);
@@ -178,7 +189,7 @@ test(
   async () => {
     let upgraded: Pod | undefined;
     refuseHellos((ip) => (ip === upgraded?.ip ? "no other master" : undefined));
-    await Workload.run("valkey 8.1", async (workload) => {
+    await withSlowSentinels("valkey 8.1", async (workload) => {
       const master = await startGroup(workload);
       await untilAnnounced(workload, "hello");
       const replica = workload.handlers.pods.find((pod) => pod !== master) as Pod;

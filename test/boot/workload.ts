@@ -45,7 +45,11 @@ export class Workload {
     try {
       await test(workload);
     } catch (error) {
-      throw new Error(`${String(error)}\nEvents:\n${workload.handlers.notices.join("\n")}`, { cause: error });
+      // The summary of a run shows only the first lines.
+      const events = workload.handlers.notices.toReversed();
+      throw new Error([String(error), await workload.#describe(), "Events, newest first:", ...events].join("\n"), {
+        cause: error,
+      });
     } finally {
       for (const server of workload.#plain.values()) server.kill();
       await workload.handlers.close();
@@ -119,6 +123,17 @@ export class Workload {
       return handlers.state === "ok" && allFollow ? master : undefined;
     };
     return await until("a whole group", isWhole, 60_000);
+  }
+
+  /** The group's state, and a line for each pod. */
+  async #describe(): Promise<string> {
+    const { pods, state, master } = this.handlers;
+    const describePod = async (pod: Pod): Promise<string> => {
+      const lastLine = (await pod.redis.log()).trim().split("\n").at(-1);
+      const exits = `exit codes of redis and sentinel: ${pod.redis.code ?? "none"}, ${pod.sentinel.code ?? "none"}`;
+      return `${pod.uid} (${await pod.role()}); its sentinel names ${(await pod.monitored()).ip}; ${exits}; ${lastLine}`;
+    };
+    return [`The group is ${state}, with the master ${master?.uid}`, ...(await Promise.all(pods.map(describePod)))].join("\n");
   }
 
   #register({ uid }: Pod, { args = [], volume, annotations = {} }: Manifest, command: string[]): void {
