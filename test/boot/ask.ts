@@ -1,7 +1,10 @@
 import { Redis } from "ioredis";
 
-/** Time limit in ms for a connection or an answer. All servers run on the loopback address. */
-const ANSWER_MS = 3000;
+/**
+ * A server has 3 s for the connection and its answer. They are counted in ticks, so that the time in which this process
+ * or the whole machine did not run is not taken for the server's silence.
+ */
+const ANSWER = { ticks: 30, tickMs: 100 } as const;
 
 /** The credentials and the TLS settings for the servers of a test. */
 export interface Login {
@@ -34,19 +37,23 @@ export async function ask(
     protocol: 2,
     lazyConnect: true,
     enableReadyCheck: false,
-    connectTimeout: ANSWER_MS,
-    commandTimeout: ANSWER_MS,
+    connectTimeout: 0,
     retryStrategy: null,
   });
   redis.on("error", () => undefined); // the rejected command reports the error
   const [name = "", ...args] = words;
+  const silence = Promise.withResolvers<never>();
+  let ticks = 0;
+  const timer = setInterval(() => {
+    if (++ticks === ANSWER.ticks) silence.reject(new Error(`${host}:${port} did not answer ${name}`));
+  }, ANSWER.tickMs);
   try {
-    await redis.connect();
-    return lines(await redis.call(name, ...args));
+    return lines(await Promise.race([redis.connect().then(() => redis.call(name, ...args)), silence.promise]));
   } catch (error) {
     if (error instanceof Error && error.name === "ReplyError") return [error.message];
     throw error;
   } finally {
+    clearInterval(timer);
     redis.disconnect();
   }
 }
