@@ -6,6 +6,9 @@ import { Redis } from "ioredis";
  */
 const ANSWER = { ticks: 30, tickMs: 100 } as const;
 
+/** The commands that may be sent twice. */
+const REPEATABLE = /^(get|exists|dbsize|info|role|ping|config [gs]et|acl (list|getuser|whoami))( |$)/;
+
 /** The credentials and the TLS settings for the servers of a test. */
 export interface Login {
   /** absent: the user `default` */
@@ -22,7 +25,18 @@ export interface Login {
  * Sends one command on a new connection, and returns the reply as lines. Like redis-cli, it flattens nested replies and
  * returns error replies as text. Rejects if there is no answer.
  */
-export async function ask(
+export async function ask(host: string, port: number, login: Login, words: readonly string[]): Promise<string[]> {
+  try {
+    return await askOnce(host, port, login, words);
+  } catch (error) {
+    // After a change of master the handlers close a server's connections, at times in the middle of a question.
+    const wasClosed = error instanceof Error && error.message === "Connection is closed.";
+    if (!wasClosed || !REPEATABLE.test(words.slice(0, 2).join(" "))) throw error;
+    return await askOnce(host, port, login, words);
+  }
+}
+
+async function askOnce(
   host: string,
   port: number,
   { username, password, tls }: Login,

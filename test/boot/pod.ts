@@ -5,8 +5,6 @@ import { ask, type Login } from "./ask.ts";
 import { Running, type Variables } from "./running.ts";
 import { until } from "./wait.ts";
 
-const READS = /^(get|exists|dbsize|info|role)$/;
-
 export const GROUP = "default.cache";
 
 export interface Start {
@@ -149,12 +147,7 @@ export class Pod {
   }
 
   async #call(port: number, words: readonly string[]): Promise<string[]> {
-    const send = () => ask(this.ip, port, this.shared, words);
-    // After a change of master the handlers close a server's connections, at times in the middle of a question.
-    const askAgain = (error: Error) => (READS.test(words[0] ?? "") && error.message === "Connection is closed." ? send() : []);
-    return send()
-      .catch(askAgain)
-      .catch(() => []);
+    return ask(this.ip, port, this.shared, words).catch(() => []);
   }
 
   /** Returns "master" or "slave IP PORT STATE". Returns "" if Redis does not answer. */
