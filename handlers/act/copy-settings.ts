@@ -1,7 +1,7 @@
 /** Gives a replica the settings of its master. */
 import type { CopySettingsAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
-import { LinkError } from "../redis/calls.ts";
+import { isRefusal } from "../observe/servers/refusal.ts";
 import { type ActContext, type ActResult, DONE, failed, redisLink, refused } from "./context.ts";
 
 export async function copySettings(context: ActContext, action: CopySettingsAction): Promise<ActResult> {
@@ -15,7 +15,7 @@ export async function copySettings(context: ActContext, action: CopySettingsActi
   const set: string[] = [];
   for (const [at, [name, value]] of entries.entries()) {
     const reply = replies[at];
-    if (reply instanceof LinkError) return failed(`${member.pod.name}: ${reply.message}`);
+    if (reply instanceof Error && !isRefusal(reply)) return failed(`${member.pod.name}: ${reply.message}`);
     if (reply instanceof Error) noteRefusal(context, action, name, reply);
     else set.push(`${name} ${value === "" ? '""' : value}`);
   }
