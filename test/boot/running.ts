@@ -1,6 +1,6 @@
 /** A test process in its own process group, with its output in a file. */
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, existsSync, openSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 
 export type Variables = Record<string, string>;
@@ -46,7 +46,9 @@ export class Running {
 
   /** Kills the whole process group, as the end of a container does. */
   kill(): void {
-    if (this.pid === 0) return;
+    // The tests use up all PIDs within minutes. Linux gives that of an ended process to a new one once its group is empty.
+    const isReused = this.code !== undefined && existsSync(`/proc/${this.pid}`);
+    if (this.pid === 0 || isReused) return;
     try {
       process.kill(-this.pid, "SIGKILL");
     } catch {
