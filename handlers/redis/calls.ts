@@ -1,9 +1,11 @@
 /** Sends commands on an open connection, with one time limit for all of them. */
 import type { Redis } from "ioredis";
+import { messageOf } from "../../model/text/error.ts";
 import { copyOf, short } from "../../model/text/short.ts";
 
 /**
- * A command could not be sent, or got no answer in time. An error reply of the server is a ReplyError instead.
+ * A command could not be sent, or got no answer in time or before its connection closed. So the server may have run it.
+ * An error reply of the server is a ReplyError instead.
  */
 export class LinkError extends Error {
   override readonly name = "LinkError";
@@ -54,11 +56,21 @@ export function callAll(redis: Redis, { commands, withinMs, server, onLate }: Ca
       open.set(at, answer);
       answer.then(
         (reply) => settle(at, reply),
-        (error: unknown) => settle(at, error instanceof Error ? withoutSecrets(error, args) : new LinkError(String(error))),
+        (error: unknown) => settle(at, errorFor(error, args)),
       );
     }
     redis.stream?.uncork();
   });
+}
+
+/**
+ * Creates a new error, because ioredis attaches the command, with its passwords, to the original. ioredis also shares
+ * one error among all commands of a closed connection, so the original must not be changed.
+ */
+function errorFor(error: unknown, args: readonly string[]): Error {
+  const text = withoutSecrets(messageOf(error), args);
+  const isReply = error instanceof Error && error.name === "ReplyError";
+  return isReply ? Object.assign(new Error(text), { name: error.name }) : new LinkError(text);
 }
 
 /** The argument after one of these is a password. */
@@ -76,15 +88,12 @@ const MAX = { text: 512, compared: 64, secrets: 32 } as const;
 const HIDDEN = "(secret)";
 
 /**
- * Returns a short copy of an error with the passwords redacted, for logs and Events. Redis echoes the arguments of an
+ * Returns a short copy of an error's message with the passwords redacted, for logs and Events. Redis echoes the arguments of an
  * unknown command or an invalid ACL rule, and a hostile server can echo anything.
  */
-function withoutSecrets({ name, message }: Error, args: readonly string[]): Error {
+function withoutSecrets(message: string, args: readonly string[]): string {
   const secrets = args.filter((one, at) => one !== "" && (ACL_PASSWORD.test(one) || BEFORE_PASSWORD.test(args[at - 1] ?? "")));
-  const text = secrets.length > MAX.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
-  // Create a new error, because ioredis attaches the command, with its passwords, to the original. ioredis also shares
-  // one error among all commands of a closed connection, so the original must not be changed.
-  return Object.assign(new Error(text), { name });
+  return secrets.length > MAX.secrets ? HIDDEN : hide(message.replaceAll(/,? with args [^\n]*/g, ""), secrets);
 }
 
 /** Replaces the passwords in one pass, longest first. A second pass could replace parts of HIDDEN again. */

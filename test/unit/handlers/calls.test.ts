@@ -8,7 +8,7 @@ import { callAll, LinkError } from "../../../handlers/redis/calls.ts";
 
 /** Sends one command to a server that answers with this error. */
 async function refused(command: readonly string[], message: string): Promise<Error> {
-  const error = Object.assign(new Error(message), { command: { name: command[0], args: command.slice(1) } });
+  const error = Object.assign(new Error(message), { name: "ReplyError", command: { name: command[0], args: command.slice(1) } });
   const redis = { call: () => Promise.reject(error) } as unknown as Redis;
   const [answer] = await callAll(redis, { commands: [command], withinMs: 1000, server: "a", onLate: () => undefined });
   if (!(answer instanceof Error)) throw new Error("the answer is no error");
@@ -37,16 +37,19 @@ test.each([
 
 test("other errors stay as the server sent them", async () => {
   const message = "ERR No such master with that name";
-  expect((await refused(["SENTINEL", "RESET", "shop.cache"], message)).message).toBe(message);
+  const error = await refused(["SENTINEL", "RESET", "shop.cache"], message);
+  expect(String(error)).toBe(`ReplyError: ${message}`);
+  expect(error).not.toBeInstanceOf(LinkError);
 });
 
-test("an error that all commands of a closed connection share is not changed", async () => {
+test("a closed connection is no refusal, and the error that its commands share is not changed", async () => {
   const shared = Object.assign(new Error("Connection is closed."), { name: "AbortError" });
   const redis = { call: () => Promise.reject(shared) } as unknown as Redis;
   const commands = Array.from({ length: 4 }, () => ["CONFIG", "SET", "requirepass", "e"]);
   const answers = await callAll(redis, { commands, withinMs: 1000, server: "a", onLate: () => undefined });
   expect(shared.message).toBe("Connection is closed.");
-  expect(answers.map(String)).toEqual(commands.map(() => "AbortError: Conn(secret)ction is clos(secret)d."));
+  expect(answers.map(String)).toEqual(commands.map(() => "LinkError: Conn(secret)ction is clos(secret)d."));
+  expect(answers[0]).toBeInstanceOf(LinkError);
 });
 
 test.each([

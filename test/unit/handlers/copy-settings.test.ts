@@ -15,7 +15,7 @@ async function copyWith(reply: Error) {
   return { outcome, events: say.mock.calls.map(([reason]) => reason), ignored: ignoreSetting.mock.calls };
 }
 
-test.each([new Error("Connection is closed."), new LinkError("no answer"), replyError("BUSY Redis is busy running a script")])(
+test.each([new LinkError("Connection is closed."), replyError("BUSY Redis is busy running a script")])(
   "$message: the setting is tried again, without a Warning",
   async (reply) => expect(await copyWith(reply)).toEqual({ outcome: "failed", events: [], ignored: [] }),
 );
