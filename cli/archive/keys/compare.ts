@@ -74,35 +74,55 @@ export async function judge(master: Redis, changes: readonly Change[], mode: Mod
   });
 }
 
-async function* scan(redis: Redis, patterns: readonly string[]): AsyncGenerator<Buffer[]> {
+/** Yields pages of names, in latin1. */
+async function* scan(redis: Redis, patterns: readonly string[]): AsyncGenerator<string[]> {
   for (const [index, pattern] of patterns.entries()) {
     const earlier = patterns.slice(0, index).map(globAsRegExp);
     let cursor = "0";
     do {
       const [next, page] = await redis.scanBuffer(cursor, "MATCH", pattern, "COUNT", SCAN_COUNT);
-      yield* batchesOf(page.filter((key) => !earlier.some((one) => one.test(key.toString("latin1")))));
+      yield page.map((key) => key.toString("latin1")).filter((name) => !earlier.some((one) => one.test(name)));
       cursor = String(next);
     } while (cursor !== "0");
   }
 }
 
+/** Returns the script's reply for each name. All batches are sent at once, because a round trip to a pod can be slow. */
+async function askEach<T>(redis: Redis, script: "CHECKSUMS" | "EXISTS", names: readonly string[]): Promise<T[]> {
+  const asking = [...batchesOf(names)].map((batch) => runScript<T[]>(redis, script, batch.map(bytesOf)));
+  return (await Promise.all(asking)).flat();
+}
+
+/** Yields pages of the names that may differ. A period changes few keys, and a checksum costs far less than a state. */
+async function* candidatesOf({ before, after }: Past, patterns: readonly string[]): AsyncGenerator<string[]> {
+  if (after === undefined) return yield* scan(before, patterns);
+  for await (const names of scan(before, patterns)) {
+    const checksumsOf = (redis: Redis): Promise<(Buffer | null)[]> => askEach(redis, "CHECKSUMS", names);
+    const [former, later] = await Promise.all([checksumsOf(before), checksumsOf(after)]);
+    yield names.filter((_, at) => !(former[at] && later[at]?.equals(former[at])));
+  }
+  for await (const names of scan(after, patterns)) {
+    const existed = await askEach<number>(before, "EXISTS", names);
+    yield names.filter((_, at) => existed[at] === 0);
+  }
+}
+
 /** While a batch is yielded, both servers have its database selected. */
-export async function* changesOf({ before, after, until = 0 }: Past, patterns: readonly string[]): AsyncGenerator<Batch> {
+export async function* changesOf(past: Past, patterns: readonly string[]): AsyncGenerator<Batch> {
+  const { before, after, until = 0 } = past;
   const servers = after === undefined ? [before] : [before, after];
   const keyspaces = await Promise.all(servers.map((redis) => redis.info("keyspace")));
-  const differing = async (keys: readonly Buffer[]): Promise<Change[]> => {
-    const digests = after === undefined ? "" : "1".repeat(keys.length);
-    const [former, later] = await Promise.all(servers.map((redis) => statesOf(redis, keys, digests)));
-    return keys
-      .map((key, at) => ({ name: key.toString("latin1"), before: former?.states[at] ?? NONE, after: later?.states[at] ?? NONE }))
+  const differing = async (names: readonly string[]): Promise<Change[]> => {
+    const digests = after === undefined ? "" : "1".repeat(names.length);
+    const [former, later] = await Promise.all(servers.map((redis) => statesOf(redis, names.map(bytesOf), digests)));
+    return names
+      .map((name, at) => ({ name, before: former?.states[at] ?? NONE, after: later?.states[at] ?? NONE }))
       .filter((one) => (after === undefined ? exists(one.before) : !isSame(one.before, one.after)))
       .map((one) => (hasExpired(one.before, until) ? { ...one, mayHaveLapsed: true } : one));
   };
   for (const db of new Set([...keyspaces.join("\n").matchAll(/^db(\d+):/gm)].map(([, number]) => Number(number)))) {
     await Promise.all(servers.map((redis) => redis.select(db)));
-    for await (const keys of scan(before, patterns)) yield { db, changes: await differing(keys) };
-    if (after === undefined) continue;
-    for await (const keys of scan(after, patterns))
-      yield { db, changes: await differing(await runScript<Buffer[]>(before, "ABSENT", keys)) };
+    for await (const page of candidatesOf(past, patterns))
+      for (const names of batchesOf(page)) yield { db, changes: await differing(names) };
   }
 }

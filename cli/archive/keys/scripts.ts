@@ -129,11 +129,23 @@ if ARGV[3] ~= ARGV[4] and present == kind and math.max(redis.call('PEXPIRETIME',
 end
 return { changes, conflicts }`;
 
-const ABSENT =
-  "local r = {} for _, key in ipairs(KEYS) do if redis.call('EXISTS', key) == 0 then r[#r + 1] = key end end return r";
+/**
+ * Keys with equal checksums have the same value and expiry. Equal keys can still differ in it, as their DUMPs do. A key that is
+ * absent, or too large to be copied at once, has none.
+ */
+const CHECKSUMS = `
+local checksums = {}
+for i, key in ipairs(KEYS) do
+  local bytes = redis.call('MEMORY', 'USAGE', key, 'SAMPLES', 100)
+  checksums[i] = bytes and bytes <= 16384 and
+    redis.sha1hex(string.format('%.0f ', redis.call('PEXPIRETIME', key)) .. (redis.call('DUMP', key) or ''))
+end
+return checksums`;
+
+const EXISTS = "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('EXISTS', key) end return r";
 const DUMPS = "local r = {} for i, key in ipairs(KEYS) do r[i] = redis.call('DUMP', key) end return r";
 
-const SCRIPTS = { STATES, PAGE, VALUES, MERGE, ABSENT, DUMPS } as const;
+const SCRIPTS = { STATES, PAGE, VALUES, MERGE, CHECKSUMS, EXISTS, DUMPS } as const;
 export type Word = string | number | Buffer;
 
 /** The strings of the reply are Buffers. */
