@@ -637,7 +637,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.8.0
+          image: registry.invalid/redis-ha:0.9.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -768,14 +768,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: redis-ha
-          image: registry.invalid/redis-ha:0.8.0
+          image: registry.invalid/redis-ha:0.9.0
           imagePullPolicy: IfNotPresent
           args:
             - serve
             - --no-handlers
           env:
             - name: REDIS_HA_BOOT_IMAGE
-              value: registry.invalid/redis-ha-boot:0.8.0
+              value: registry.invalid/redis-ha-boot:0.9.0
             - name: POD_NAME
               valueFrom:
                 fieldRef:

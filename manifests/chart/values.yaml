@@ -2,7 +2,7 @@
 replicas: 2
 
 # The image of redis-ha. registry.invalid is a placeholder: replace it with your registry (docs/install.md). An empty tag
-# means the version of the chart. To pin a digest, write the tag as "0.8.0@sha256:…".
+# means the version of the chart. To pin a digest, write the tag as "0.9.0@sha256:…".
 image:
   repository: registry.invalid/redis-ha
   tag: ""

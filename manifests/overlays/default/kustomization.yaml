@@ -8,7 +8,7 @@ resources:
 images:
   - name: redis-ha
     newName: registry.invalid/redis-ha
-    newTag: 0.8.0
+    newTag: 0.9.0
 patches:
   # The image that is injected into users' pods. It is set in an environment variable, which `images` does not change.
   - target:
@@ -26,4 +26,4 @@ patches:
               - name: redis-ha
                 env:
                   - name: REDIS_HA_BOOT_IMAGE
-                    value: registry.invalid/redis-ha-boot:0.8.0
+                    value: registry.invalid/redis-ha-boot:0.9.0
