@@ -7,7 +7,7 @@ import type { Link } from "../../redis/link.ts";
 import type { GroupLinks } from "./group-links.ts";
 import { readAllLogins } from "./logins.ts";
 
-/** The interval while a change only waits for containers to restart. A new connection to a server causes a reading at once. */
+/** The interval while a change only waits for containers to restart. A newly connected server is asked until it answers. */
 const LOOK_MS = 10_000;
 
 const hasConnectedWithin = (link: Link | undefined, ms: number): boolean => link?.state === "up" && link.forMs <= ms;
@@ -16,6 +16,8 @@ export class LoginsReader {
   readonly #links: GroupLinks;
   #readAt = 0;
   #readFor = "";
+  /** By link: the start of the last reading that its server has answered. */
+  readonly #answeredAt = new WeakMap<Link, number>();
 
   constructor(links: GroupLinks) {
     this.#links = links;
@@ -35,7 +37,12 @@ export class LoginsReader {
     if (!isNew && !last.hadSteps && !last.hasPostponed && !isTime && !this.#hasUnreadLogin(members)) return undefined;
     this.#readAt = steadyNow();
     this.#readFor = hashes.join();
-    return await readAllLogins(members, this.#links, hashes);
+    const servers = await readAllLogins(members, this.#links, hashes);
+    for (const { uid, part } of servers?.logins ?? []) {
+      const link = part === "redis" ? this.#links.redisLink(uid) : this.#links.sentinelLink(uid);
+      if (link !== undefined) this.#answeredAt.set(link, this.#readAt);
+    }
+    return servers;
   }
 
   /** Whether a server has just started, and the sentinels may not be logged in to it yet. */
@@ -44,9 +51,9 @@ export class LoginsReader {
     return hasNewServer && (last?.hadSteps === true || this.#hasUnreadLogin(members));
   }
 
+  /** A new server may refuse the sentinels until it is read. If it became the master meanwhile, they would replace it. */
   #hasUnreadLogin(members: readonly MemberFact[]): boolean {
-    const sinceMs = steadyNow() - this.#readAt;
     const links = members.flatMap(({ pod }) => [this.#links.redisLink(pod.uid), this.#links.sentinelLink(pod.uid)]);
-    return links.some((link) => hasConnectedWithin(link, sinceMs));
+    return links.some((link) => link !== undefined && hasConnectedWithin(link, steadyNow() - (this.#answeredAt.get(link) ?? 0)));
   }
 }
