@@ -66,6 +66,14 @@ export class GroupNotifier {
       .map(([, { reason, message }]) => ({ reason, message }));
   }
 
+  /**
+   * The standing Warnings for the status and the metrics. Many come from work that only the leader does, so a former
+   * leader would never clear them.
+   */
+  get shown(): Notice[] {
+    return this.#options.source.leading() ? this.standing : [];
+  }
+
   /** Reports the notices of one round. A notice that disappears and comes back is reported again. */
   reportRound(notices: readonly Notice[]): void {
     const now = new Map<string, Notice>(notices.map((notice) => [notice.reason, notice]));

@@ -159,7 +159,7 @@ export class Group {
       at: steadyNow(),
       halted: this.#objects.halted ?? this.#objects.tls.halted,
       plainPod,
-      standing: this.#notifier.standing,
+      standing: this.#notifier.shown,
       workloadsWant: this.#options.workloadsWant?.(),
       waitedUntil: this.#rounds.waitedUntil,
       timelines: mergeTimelines(this.#timelines, source.timelines()),

@@ -22,8 +22,8 @@ function newNotifier(objects = [SERVICE]) {
     reporter: { report: (one: Occurrence) => said.push(one) },
   };
   const notifier = new GroupNotifier(options as unknown as GroupOptions);
-  const lead = (): void => {
-    leading = true;
+  const lead = (isLeading = true): void => {
+    leading = isLeading;
   };
   return {
     notifier,
@@ -131,4 +131,16 @@ test("a long condition is shortened before it is kept", () => {
   const { notifier, said } = newNotifier();
   notifier.raise({ ...WAITING, message: "x".repeat(100_000) });
   expect(said[0]?.message).toHaveLength(4097);
+});
+
+test("only the leader shows a standing Warning, also one that came just after the Lease was lost", () => {
+  const { notifier, lead } = newNotifier();
+  const notice = { reason: REASON.UsersNotStored, message: "no answer in 5000 ms" };
+  lead();
+  notifier.raise(notice, "record");
+  expect(notifier.shown).toEqual([notice]);
+  lead(false);
+  expect(notifier.shown).toEqual([]);
+  notifier.raise({ ...notice, message: "connection refused" }, "record");
+  expect(notifier.shown).toEqual([]);
 });
