@@ -206,7 +206,7 @@ if (values.cluster !== undefined) {
     "installed, upgraded and removed on a real cluster, while a group runs",
     async () => await onCluster(cluster, CHART),
   );
-  await check("the node agent upgrades from 0.2.0, and harms nobody", async () => await agentOnCluster(cluster));
+  await check("the node agent upgrades from the last release, and harms nobody", async () => await agentOnCluster(cluster));
 }
 process.exitCode = failed > 0 ? 1 : 0;
 console.log(

@@ -5,7 +5,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -21,7 +21,7 @@ import { PAUSE_IMAGE } from "../../scripts/cluster/versions.ts";
 import { connectK8s, type K8s, PROJECT, SYSTEM } from "../../scripts/driver/k8s.ts";
 import { say, waitUntil } from "../../scripts/driver/wait.ts";
 import { CHART } from "../../scripts/manifests/chart.ts";
-import { RELEASE_OF_OTHER_VERSION } from "../install/lib/last-release.ts";
+import { LAST_RELEASE } from "../install/lib/last-release.ts";
 
 const OTHER_NODE = "node-2";
 const STEP_MS = 180_000;
@@ -42,9 +42,7 @@ export async function agentOnCluster(name: string): Promise<void> {
   try {
     const archives = (await buildProjectImages()).map(({ archive }) => archive);
     await load(archives, { name });
-    // Only the release's manifests are used, with the images of the checkout.
-    await run("git", ["-C", PROJECT, "archive", "-o", join(folder, "release.tar"), RELEASE_OF_OTHER_VERSION, "manifests"]);
-    await run("tar", ["-xf", join(folder, "release.tar"), "-C", folder]);
+    await unpackLastRelease(folder);
 
     await upgradesWithKubectl(k8s, folder);
     say("kubectl upgrades the agent");
@@ -62,6 +60,15 @@ export async function agentOnCluster(name: string): Promise<void> {
     rmSync(folder, { recursive: true });
     await down({ name });
   }
+}
+
+/** Only the release's manifests are used. They get the version of the checkout, whose images the nodes have. */
+async function unpackLastRelease(folder: string): Promise<void> {
+  await run("git", ["-C", PROJECT, "archive", "-o", join(folder, "release.tar"), LAST_RELEASE, "manifests", "package.json"]);
+  await run("tar", ["-xf", join(folder, "release.tar"), "-C", folder]);
+  const versionIn = (root: string): string => JSON.parse(readFileSync(join(root, "package.json"), "utf8")).version;
+  for (const file of globSync(join(folder, "manifests", "**", "*.yaml")))
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll(versionIn(folder), versionIn(PROJECT)));
 }
 
 const agentsOf = async ({ kube }: K8s): Promise<Pod[]> =>
