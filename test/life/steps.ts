@@ -287,6 +287,9 @@ const COPY: Step = {
     await life.send("SET", MARK, "original");
     await saveAsBackupHook(life);
     const copy = Object.assign(await Life.inNewNamespace(world, application), { release, replicas, isGroup: true });
+    // For the copy, all pods have crashed at once. It cannot know what the original wrote after the snapshot.
+    copy.hasCrashed = true;
+    copy.hasStartedEmpty = !application.hasVolumes;
     try {
       copy.startClient();
       await copyNamespace(world.k8s, life.namespace, copy.namespace);
@@ -294,7 +297,7 @@ const COPY: Step = {
       expect(await copy.send("SET", MARK, "copy", "GET")).toBe(application.hasVolumes ? "original" : null);
       // A write that went to the original is missing here.
       expect((await copy.client.call("compare")).lost).toEqual([]);
-      expect(await problemsOf(copy)).toEqual([]);
+      expect(await problemsOf(copy, [...OF_A_STOP, REASON.WritesLost])).toEqual([]);
     } catch (error) {
       say(await diagnose(world.k8s, copy.namespace, []));
       throw error;
