@@ -365,6 +365,8 @@ const DOWNGRADE: Step = {
 const UPGRADE: Step = {
   title: "upgrade of redis-ha, and a restart",
   after: DOWNGRADE,
+  // The last release has given the sentinel Service of this checkout its own selector, which is now changed back.
+  warnings: [REASON.ServiceRepaired],
   inCluster: ({ k8s, cluster }) => installFromSources(k8s, cluster),
   take: (life) => life.tool.restart(),
 };
