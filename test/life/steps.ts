@@ -224,7 +224,8 @@ const rebootOf = (node: string): Step => ({
 
 const replacementOf = (node: string): Step => ({
   title: `replacement of ${node}`,
-  warnings: [REASON.AtRisk],
+  // Argo CD creates the manifest's PVC again, which could hold a restored backup.
+  warnings: [REASON.AtRisk, REASON.ClaimOutdated],
   inCluster: (world) => drain(world, node, () => replace(world, node)),
   take: (life) => deleteVolumes(life, node),
 });
