@@ -84,7 +84,9 @@ async function upgradesWithKubectl(k8s: K8s, release: string): Promise<void> {
     (await agentsOf(k8s)).map(({ spec }) => spec?.preemptionPolicy),
     ["Never", "Never"],
   );
-  await k8s.kubectl(["delete", "-k", overlayOf(PROJECT)], { timeoutMs: STEP_MS });
+  // Helm would refuse an object that only the release has.
+  for (const root of [PROJECT, release])
+    await k8s.kubectl(["delete", "--ignore-not-found", "-k", overlayOf(root)], { timeoutMs: STEP_MS });
 }
 
 async function upgradesBesideVirtualNodes(k8s: K8s, helm: Helm): Promise<void> {
