@@ -245,7 +245,7 @@ export class SimPod implements PodState {
       const saveMs = saves && redis.disk.kind === "rdb" && redis.head.keys > 0 ? settings.diskMs : 0;
       if (saveMs > 0) redis.proc.freeze("working");
       world.schedule(saveMs + 20 + world.random.next() * 50, () => {
-        if (saves) redis.files.save();
+        if (saves) redis.files.save(saveMs);
         redis.proc.kill();
         world.log(this.name, "has ended");
         world.schedule(100 + world.random.next() * 200, () => this.#end());

@@ -43,12 +43,15 @@ export class Files {
     this.savedWrites = isDeferred ? 0 : server.disk.head.writes;
   }
 
-  /** Writes the snapshot of a SAVE or of a normal shutdown. The caller has let the time pass. */
-  save(): void {
-    const { disk, loading, head, replid, proc, durations, isMaster, backlogFrom } = this.#server;
+  /**
+   * Writes the snapshot of a SAVE or of a normal shutdown. The caller has let `tookMs` pass. The boot script dates a
+   * snapshot by the start of its save (snapshot_began in data.sh).
+   */
+  save(tookMs = this.#server.durations.saveMs): void {
+    const { disk, loading, head, replid, proc, isMaster, backlogFrom } = this.#server;
     // A master that has had no replica has no backlog, and saves no replication ID (rdbPopulateSaveInfo).
     const savedId = isMaster && backlogFrom === undefined ? "" : replid;
-    if (disk.kind === "rdb" && !loading) this.#write(proc.wallMs - durations.saveMs, head, savedId);
+    if (disk.kind === "rdb" && !loading) this.#write(proc.wallMs - tookMs, head, savedId);
   }
 
   /** BGSAVE */
