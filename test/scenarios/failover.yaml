@@ -635,7 +635,7 @@ the handlers do not ask for votes if a majority is impossible:
       sentinels: { b: a 7, d: idle }
       service: { selects: a, record: a epoch 7 }
       plan: ["monitor at d: a quorum 2"]
-      says: [FailoverImpossible]
+      says: [WaitingForSentinel]
       because: ["the votes of 2 sentinels, and only 1 can vote"]
     - at: 1s
       when: the new sentinel monitors the same master as the other one

@@ -55,10 +55,24 @@ the other voters were deleted:
       sentinels: { b: "a 7 dead-peers=10.0.0.1,10.0.0.3" }
       service: { selects: a, record: a epoch 7 }
       plan: []
-      says: [FailoverImpossible]
-      because: [promote=b]
+      says: [WaitingForSentinel]
     - at: 15s
       plan: ["promote b for failover after a: votes 1 epoch 8 others none told b"]
+
+a sentinel answers late as the master crashes:
+  about: the advice to delete its healthy pod by force would lose a replica
+  rounds:
+    - redis: { a: refused, b: replica a 1000 down=1s, c: timeout }
+      sentinels: { a: a 7, b: timeout, c: timeout }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+      says: [WaitingForSentinel]
+      because: ["only 1 can vote. redis-ha waits for the others"]
+    - at: 15s
+      when: they stay silent
+      plan: []
+      says: [FailoverImpossible]
+      because: [delete pod c --force, promote=b]
 
 a voter that is being deleted may still run:
   rounds:

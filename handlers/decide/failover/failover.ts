@@ -35,7 +35,7 @@ import { promotion } from "../promotion/plan.ts";
 import { rank, silentCandidates } from "../promotion/successor.ts";
 import { awaitedBeforeVoting, idleSentinels } from "../sentinels/new-voters.ts";
 import { wayOf } from "./attempts.ts";
-import { tooFewVoters, votesNeeded } from "./missing-voters.ts";
+import { hasWaitedForVoters, tooFewVoters, votesNeeded } from "./missing-voters.ts";
 import { followsStranger, reasonToReplace } from "./proof.ts";
 import { waitForLastHistory } from "./stepped-down.ts";
 
@@ -173,8 +173,7 @@ function unproven(context: Context, member: MemberFact | undefined, lost: Addres
   const lacksVotes = votingSentinels(facts, lost).length < needed;
   // A person may also choose a server that no failover would take.
   const best = chosen ?? (mayServe(member) ? undefined : rank(facts, redisUp(facts), true)[0]);
-  if (lacksVotes && best !== undefined && lostForMs(facts, memory.lostAt) >= FAILOVER.missingVotersMs)
-    return tooFewVoters(context, problem, lost, best, needed);
+  if (lacksVotes && best !== undefined && hasWaitedForVoters(context)) return tooFewVoters(context, problem, lost, best, needed);
   const message = `${problem}. redis-ha waits until Sentinel declares it down`;
   return { actions: [], notices: [{ reason: REASON.WaitingForSentinel, message }], state: "masterless" };
 }

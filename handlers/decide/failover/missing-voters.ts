@@ -12,11 +12,15 @@ import {
   sentinelsThatRan,
   votingSentinels,
 } from "../../../model/members.ts";
-import { REASON } from "../../../model/reasons.ts";
+import { REASON, type Reason } from "../../../model/reasons.ts";
 import { FAILOVER } from "../../../model/timing.ts";
 import type { Context, Step } from "../policy.ts";
 import { toChoose, toPreview } from "../promotion/choice.ts";
 import { minReplicasOf } from "../rules/min-replicas.ts";
+
+/** Until then a sentinel may only be late or starting, and advice to delete its pod by force would do harm. */
+export const hasWaitedForVoters = ({ facts, memory }: Context): boolean =>
+  lostForMs(facts, memory.lostAt) >= FAILOVER.missingVotersMs;
 
 /**
  * The votes that promote `best`: usually a majority. Sentinels forget deleted pods only while there is a master, so
@@ -24,13 +28,12 @@ import { minReplicasOf } from "../rules/min-replicas.ts";
  * remaining sentinels are enough.
  */
 export function votesNeeded(context: Context, lost: Address, best: RedisMember): number {
-  const { facts, memory } = context;
+  const { facts } = context;
   const voting = votingSentinels(facts, lost).map(({ member }) => member);
   const remaining = livingSentinels(facts).filter((member) => sentinelsThatRan(facts).includes(member));
   const mayDeletedPodRun = facts.members.some(({ pod, redis }) => pod.orphan && redis?.state !== "refused");
   const areOthersGone = remaining.every((member) => voting.includes(member)) && !mayDeletedPodRun;
-  const hasWaited = lostForMs(facts, memory.lostAt) >= FAILOVER.missingVotersMs;
-  const mayDoWithout = areOthersGone && hasWaited && volumeAheadOf(context, best) === undefined;
+  const mayDoWithout = areOthersGone && hasWaitedForVoters(context) && volumeAheadOf(context, best) === undefined;
   return mayDoWithout ? Math.min(voting.length, majority(facts)) : majority(facts);
 }
 
@@ -48,17 +51,24 @@ function volumeAheadOf({ facts, memory }: Context, best: RedisMember): string | 
  */
 export function tooFewVoters(context: Context, problem: string, lost: Address, best: RedisMember, needed: number): Step {
   const { facts } = context;
+  const lack = `${problem}. A failover needs the votes of ${needed} sentinels, and only ${votingSentinels(facts, lost).length} can vote`;
+  if (!hasWaitedForVoters(context)) return masterless(REASON.WaitingForSentinel, `${lack}. redis-ha waits for the others`);
   const volume = volumeAheadOf(context, best);
   const sentences = [
-    problem,
-    `A failover needs the votes of ${needed} sentinels, and only ${votingSentinels(facts, lost).length} can vote`,
+    lack,
     volume === undefined
       ? "Start the missing sentinels"
       : `PVC ${volume} may have newer writes. To keep them, scale to 0, and then to the former size`,
     ...waysToMaster(facts, lost, best),
   ];
-  return { actions: [], notices: [{ reason: REASON.FailoverImpossible, message: sentences.join(". ") }], state: "masterless" };
+  return masterless(REASON.FailoverImpossible, sentences.join(". "));
 }
+
+const masterless = (reason: Reason, message: string): Step => ({
+  actions: [],
+  notices: [{ reason, message }],
+  state: "masterless",
+});
 
 function waysToMaster(facts: GroupFacts, lost: Address, best: RedisMember): string[] {
   const master = memberAt(facts, lost);
