@@ -122,6 +122,11 @@ export class Life {
     return (await this.world.k8s.kube.list<Pod>(PATH.pods(this.namespace), { query: withLabels({ app }) })).items;
   }
 
+  async doPodsShareNode(): Promise<boolean> {
+    const nodes = (await this.pods()).map(({ spec }) => spec?.nodeName);
+    return new Set(nodes).size < nodes.length;
+  }
+
   /** The pod that the client is connected to, by the server's own word. */
   async servingPod(): Promise<string> {
     const address = /laddr=(\S+):\d+/.exec(String(await this.send("CLIENT", "INFO")))?.[1];

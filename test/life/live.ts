@@ -1,6 +1,7 @@
 /** Declares one test for each step and application. The applications take a step side by side. */
 import { env } from "node:process";
 import { afterAll, beforeAll, describe, test } from "vitest";
+import { REASON } from "../../model/reasons.ts";
 import { installFromSources } from "../../scripts/driver/k8s.ts";
 import { say } from "../../scripts/driver/wait.ts";
 import { table } from "../../scripts/site/markdown.ts";
@@ -20,12 +21,14 @@ const TEST_MS = 4 * STEP_MS;
 async function liveThrough(life: Life, step: Step, lostInCluster?: Period): Promise<{ cell: string; problems: string[] }> {
   life.commandsRun = 0;
   life.stepsTaken.add(step);
+  // After a drain, redis-ha takes a while to spread the pods again.
+  const warnings = [...(step.warnings ?? []), ...((await life.doPodsShareNode()) ? [REASON.AtRisk] : [])];
   const mayLose = (await step.take?.(life)) ?? lostInCluster;
   await life.untilRolledOut();
-  if (life.replicas === 0) return { cell: "stopped", problems: await problemsOf(life, step.warnings) };
+  if (life.replicas === 0) return { cell: "stopped", problems: await problemsOf(life, warnings) };
   await life.client.call("untilWorking");
   await life.client.call("untilHeard");
-  const problems = step.isOtherRelease ? [] : await problemsOf(life, step.warnings);
+  const problems = step.isOtherRelease ? [] : await problemsOf(life, warnings);
   await life.page?.takeHistory();
   const { checked, excused, lost } = await life.client.call("compare", mayLose);
   if (lost.length > 0) problems.push(`${lost.length} of ${checked} acknowledged writes are lost: ${lost[0]} to ${lost.at(-1)}`);

@@ -46,6 +46,8 @@ const LAG_MS = 1000;
 const OF_A_FAILOVER = [REASON.MasterDead, REASON.WritesLost, REASON.StaleMasterFenced];
 /** When all pods end at once, the master can end before a replica, and return after it. */
 const OF_A_STOP = [REASON.MasterDead, REASON.WaitingForLastMaster];
+/** While a node is away, two pods share another one, and no server can use a PVC that is tied to it. */
+const OF_A_DRAIN = [REASON.AtRisk, REASON.ClaimOutdated];
 const MARK = "mark";
 const ADD_PAGES =
   "for i = 1, 200 do redis.call('set', 'page:' .. redis.call('incr', 'pages'), string.rep('x', 4000), 'ex', 86400) end";
@@ -212,20 +214,19 @@ export const HANDLERS_RESTART: Step = {
 
 export const drainOf = (node: string): Step => ({
   title: `drain of ${node}`,
-  warnings: [REASON.AtRisk],
+  warnings: OF_A_DRAIN,
   inCluster: (world) => drain(world, node),
 });
 
 const rebootOf = (node: string): Step => ({
   title: `reboot of ${node}`,
-  warnings: [REASON.AtRisk],
+  warnings: OF_A_DRAIN,
   inCluster: (world) => drain(world, node, () => reboot(world, node)),
 });
 
 const replacementOf = (node: string): Step => ({
   title: `replacement of ${node}`,
-  // Argo CD creates the manifest's PVC again, which could hold a restored backup.
-  warnings: [REASON.AtRisk, REASON.ClaimOutdated],
+  warnings: OF_A_DRAIN,
   inCluster: (world) => drain(world, node, () => replace(world, node)),
   take: (life) => deleteVolumes(life, node),
 });
