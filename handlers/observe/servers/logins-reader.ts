@@ -7,7 +7,10 @@ import type { Link } from "../../redis/link.ts";
 import type { GroupLinks } from "./group-links.ts";
 import { readAllLogins } from "./logins.ts";
 
-/** The interval while a change only waits for containers to restart. A newly connected server is asked until it answers. */
+/**
+ * The interval while a change only waits for containers to restart. A newly connected server is asked in each round until
+ * it gives its login, but no longer than this, because one without a password or without ACL GETUSER never does.
+ */
 const LOOK_MS = 10_000;
 
 const hasConnectedWithin = (link: Link | undefined, ms: number): boolean => link?.state === "up" && link.forMs <= ms;
@@ -54,6 +57,7 @@ export class LoginsReader {
   /** A new server may refuse the sentinels until it is read. If it became the master meanwhile, they would replace it. */
   #hasUnreadLogin(members: readonly MemberFact[]): boolean {
     const links = members.flatMap(({ pod }) => [this.#links.redisLink(pod.uid), this.#links.sentinelLink(pod.uid)]);
-    return links.some((link) => link !== undefined && hasConnectedWithin(link, steadyNow() - (this.#answeredAt.get(link) ?? 0)));
+    const sinceAnswerMs = (link: Link): number => steadyNow() - (this.#answeredAt.get(link) ?? 0);
+    return links.some((link) => link !== undefined && hasConnectedWithin(link, Math.min(LOOK_MS, sinceAnswerMs(link))));
   }
 }

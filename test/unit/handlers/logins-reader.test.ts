@@ -1,5 +1,5 @@
 /** When the servers are asked for their passwords during a change. The links are stand-ins. */
-import { expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { LoginsReader } from "../../../handlers/observe/servers/logins-reader.ts";
 import { LinkError } from "../../../handlers/redis/calls.ts";
 import { hashOf } from "../../../model/users/password-hash.ts";
@@ -11,6 +11,12 @@ const ANSWERS = [
   ["flags", ["on"], "passwords", [hashOf("new")]],
   ["masterauth", "new", "requirepass", "new"],
 ];
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.advanceTimersByTime(60_000);
+  return () => vi.useRealTimers();
+});
 
 function readerOf(state, replies) {
   const connectedAt = performance.now() - 100;
@@ -40,5 +46,15 @@ test("a new server that answers too late is asked again in the next round, until
 test("a server without a connection causes no further readings", async () => {
   const { read } = readerOf("connecting", [late()]);
   expect(await read()).toEqual({ logins: [], complete: false });
+  expect(await read()).toBeUndefined();
+});
+
+test("a server that started without a password is asked in each round only at first", async () => {
+  const open = [ANSWERS[0], ["masterauth", "", "requirepass", ""]];
+  const { read } = readerOf("up", [open, open, open]);
+  expect(await read()).toEqual({ logins: [], complete: true });
+  vi.advanceTimersByTime(9000);
+  expect(await read()).toEqual({ logins: [], complete: true });
+  vi.advanceTimersByTime(1000);
   expect(await read()).toBeUndefined();
 });
