@@ -3,9 +3,7 @@ import { expect, test } from "vitest";
 import { withRolloutHelp } from "../../handlers/decide/diagnosis/what-helps.ts";
 import { tooFewVoters, votesNeeded } from "../../handlers/decide/failover/missing-voters.ts";
 import { findMaster } from "../../handlers/decide/find-master.ts";
-import { sentinelIdOf } from "../../handlers/decide/sentinels/sentinel-identity.ts";
-import { identity } from "../../handlers/decide/sentinels/sentinels.ts";
-import { monitoring, redisUp, voters } from "../../model/members.ts";
+import { redisUp, voters } from "../../model/members.ts";
 import { freshMemory } from "../../model/memory.ts";
 import { INJECTED } from "../../model/names.ts";
 import { expand } from "./expand.ts";
@@ -36,20 +34,6 @@ test.for([
   const [lost, best] = [{ ip: "10.0.0.1", port: 6379 }, redisUp(facts)[0]];
   expect(votesNeeded(context, lost, best)).toBe(votes);
   expect(tooFewVoters(context, "", lost, best, votes).notices?.[0]?.message.includes("PVC data-a")).toBe(votes > 1);
-});
-
-test.for([
-  [1, ["restart-sentinel"]],
-  [2, []],
-])("without a master, the sentinel of slot 1 takes over the dead vote of slot %i: %j", ([deadSlot, kinds]) => {
-  const facts = expand({
-    redis: { a: "timeout", b: "replica a 1000 down=6s" },
-    pods: { a: "slot=0", b: "slot=1" },
-    sentinels: { a: "timeout", b: "a 7 dead-peers=10.9.0.1" },
-    service,
-  });
-  monitoring(facts)[0].master.sentinels.at(-1).runId = sentinelIdOf("shop.cache", String(deadSlot));
-  expect(identity(contextOf(facts)).actions.map(({ kind }) => kind)).toEqual(kinds);
 });
 
 const APART = "didn't match pod anti-affinity rules";

@@ -160,11 +160,4 @@ export const MUTANTS_OF_ELECTIONS: readonly Mutant[] = [
       change(SENTINELS, "if (pod.slot === undefined || pod.terminating) return [];", "if (pod.slot === undefined) return [];"),
     ],
   },
-  {
-    name: "dead voters stay while there is no master",
-    law: "a sentinel that started without a slot takes over a dead vote",
-    needs: "lost node",
-    plan: "master-lost-before-dead-voter-is-forgotten.json",
-    changes: [change(SENTINELS, "return takeOverDeadVotes(context);", "return NOTHING;")],
-  },
 ];

@@ -8,7 +8,6 @@ import type { Address, GroupFacts, MemberFact, Monitored, PeerSeen, PodFact, Sen
 import {
   livingMajority,
   type MonitoringMember,
-  majority,
   monitoring,
   nameOf,
   sameAddress,
@@ -16,9 +15,7 @@ import {
   sentinelMembers,
   sentinelsThatRan,
   sentinelsUp,
-  votingSentinels,
 } from "../../../model/members.ts";
-import { masterName } from "../../../model/names.ts";
 import type { Action, SentinelSettings } from "../../../model/plan.ts";
 import { isClaim, REASON } from "../../../model/reasons.ts";
 import { usesHello } from "../../../model/servers/announcement.ts";
@@ -28,7 +25,6 @@ import { type Context, NOTHING, type Policy, type Step } from "../policy.ts";
 import { quorumFor, wantedSettings } from "../rules/sentinel-settings.ts";
 import { awaitedBeforeVoting, idleSentinels, mayOutvote } from "./new-voters.ts";
 import { knowsReplicas, lastResetAt, resetOf, withResets } from "./resets.ts";
-import { sentinelIdOf } from "./sentinel-identity.ts";
 
 /** Gives each new sentinel the lowest slot that no living pod has. */
 export const slots: Policy = ({ facts, memory }): Step => {
@@ -94,7 +90,7 @@ function withDuplicateSlot(members: readonly MemberFact[]): PodFact[] {
 export const identity: Policy = (context): Step => {
   const { facts, memory } = context;
   if (!facts.leading || facts.at - memory.sentinelRestartedAt < SENTINELS.restartMs) return NOTHING;
-  if (!sentinelsAgree(context)) return takeOverDeadVotes(context);
+  if (!sentinelsAgree(context)) return NOTHING;
   const slotOfIdentity = new Map<string, number | undefined>();
   const withDuplicateId = sentinelsUp(facts)
     .toSorted((a, b) => a.member.pod.createdAt - b.member.pod.createdAt || (a.member.pod.name < b.member.pod.name ? -1 : 1))
@@ -109,26 +105,6 @@ export const identity: Policy = (context): Step => {
   const message = `sentinel ${duplicate.member.pod.name} has the same identity as another sentinel. redis-ha restarts it with the group's sentinel ID number ${duplicate.member.pod.slot}`;
   return restartSentinel(facts, duplicate.member, message);
 };
-
-/**
- * Restarts a sentinel that started before its pod had a slot, if dead peers leave too few votes for a failover. With
- * the identity of its slot it replaces a dead peer. The policy `forget` cannot remove that peer without a master.
- */
-function takeOverDeadVotes({ facts, found }: Context): Step {
-  if (found.kind !== "named" || sentinelElecting(facts)) return NOTHING;
-  if (votingSentinels(facts, found.address).length >= majority(facts)) return NOTHING;
-  const name = masterName(facts.group.namespace, facts.group.cluster);
-  const deadIds = new Set(deadEntries(facts).map(({ peer }) => peer.runId));
-  const late = monitoring(facts).find(({ member: { pod }, sentinel }) => {
-    if (pod.slot === undefined || pod.terminating) return false;
-    const idOfSlot = sentinelIdOf(name, String(pod.slot));
-    return sentinel.myId !== idOfSlot && deadIds.has(idOfSlot);
-  });
-  if (late === undefined) return NOTHING;
-  const { pod } = late.member;
-  const message = `a sentinel that no longer exists still counts as a voter, and blocks the failover. redis-ha restarts sentinel ${pod.name} with the group's sentinel ID number ${pod.slot}, so that it takes over that vote`;
-  return restartSentinel(facts, late.member, message);
-}
 
 export const restartSentinel = (facts: GroupFacts, member: MemberFact, message: string): Step => ({
   actions: [{ kind: "restart-sentinel", member }],
@@ -269,7 +245,7 @@ interface DeadEntry {
  * Returns the peers that a sentinel still lists although they are gone. Either no living pod has the
  * address, or the sentinel at that address has a new identity.
  */
-export function deadEntries(facts: GroupFacts): DeadEntry[] {
+function deadEntries(facts: GroupFacts): DeadEntry[] {
   // A pod that cannot start may have got the address of a dead peer.
   const hasRun = ({ pod, sentinel, redis }: MemberFact): boolean => pod.started || (sentinel ?? redis)?.state !== "refused";
   const living = new Set(facts.members.filter((member) => !member.pod.ended && hasRun(member)).map(({ pod }) => pod.ip));

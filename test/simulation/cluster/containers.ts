@@ -1,6 +1,5 @@
 /** Simulates the processes in a pod's containers: the shell scripts of redis-ha, Redis and the sentinel. */
 
-import { sentinelIdOf } from "../../../handlers/decide/sentinels/sentinel-identity.ts";
 import { ANNOTATION, MARK, REDIS_PORT } from "../../../model/names.ts";
 import { parseSettings } from "../../../model/settings/settings.ts";
 import { SimArchiver } from "../servers/archiver.ts";
@@ -16,6 +15,7 @@ import { chooseData, describeFiles } from "./data-files.ts";
 import { masterToCopy, watchDeferredLoad } from "./deferred-load.ts";
 import { Guard } from "./guard.ts";
 import type { PodState, PodWorld } from "./pod-world.ts";
+import { sentinelIdOf } from "./sentinel-identity.ts";
 
 /** Callbacks through which the containers notify the simulated kubelet (pod.ts). */
 interface ContainerEvents {
