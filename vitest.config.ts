@@ -149,6 +149,8 @@ export default defineConfig({
           name: "cert-manager",
           include: ["test/cert-manager/**/*.test.ts"],
           globalSetup: ["test/e2e/lib/setup.ts"],
+          // The set-up starts a cluster for each worker.
+          maxWorkers: 1,
           testTimeout: 600_000,
         },
       },
