@@ -47,6 +47,6 @@ test("a StatefulSet that is scaled to 1 beside a stalled pod gets a master witho
     true,
   );
   expect(broken).toBe("");
-  expect(log.join("\n")).toMatch(/FailoverImpossible[\s\S]*FailedOver/);
+  expect(log.join("\n")).toMatch(/only 1 can vote[\s\S]*FailedOver/);
   expect(log.join("\n")).not.toContain("USER");
 });
