@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { keepTimeline, Stopwatch } from "../../../handlers/act/keep-timeline.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Service } from "../../../kube/types.ts";
+import { steadyNow } from "../../../model/clock.ts";
 import { nameAt } from "../../../model/members.ts";
 import { MARK } from "../../../model/names.ts";
 import {
@@ -66,7 +67,7 @@ describe("the timelines on the Service", () => {
 
 describe("a stopwatch", () => {
   test("counts from the given moment", () => {
-    const watch = new Stopwatch("failover", "a is lost", "a", Date.now() - 500);
+    const watch = new Stopwatch("failover", "a is lost", "a", steadyNow() - 500);
     const ms = watch.mark("detected");
     expect(ms).toBeGreaterThanOrEqual(500);
     expect(watch.text()).toBe(`detected ${ms} ms`);
