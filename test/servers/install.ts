@@ -8,6 +8,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { DEBIAN_KEYRING, debianMirror } from "../../scripts/cluster/build/debian.ts";
+import { GIVEN_SERVER } from "../../scripts/cluster/images/given-server.ts";
 import { withLock } from "../../scripts/cluster/lock.ts";
 import { ARCHITECTURE } from "../../scripts/cluster/versions.ts";
 import { busyboxProgram } from "../../scripts/release/inputs.ts";
@@ -46,7 +47,7 @@ let installed: Promise<readonly ServerBinary[]> | undefined;
 
 /** Returns all servers, the oldest redis first. The first call on a machine downloads about 30 MB. */
 export function serverBinaries(): Promise<readonly ServerBinary[]> {
-  installed ??= installAll();
+  installed ??= GIVEN_SERVER ? Promise.resolve([GIVEN_SERVER]) : installAll();
   return installed;
 }
 

@@ -11,8 +11,9 @@ import { PAUSE_IMAGE } from "../versions.ts";
 import { writeArchive } from "./archive.ts";
 import { makeBusyboxImage, makeHaproxyImage, makeNodeImage } from "./bases.ts";
 import { EXPORTER_IMAGE, makeDefaultExporterImage, makeExporterImage } from "./exporter.ts";
+import { GIVEN_SERVER, type GivenServer } from "./given-server.ts";
 import { makeServerImage, type Server } from "./servers.ts";
-import { makeStandIn, STAND_INS, type StandIn, sourcesOf } from "./stand-ins.ts";
+import { makeStandIn, STAND_INS, type StandIn, sourcesOf, standInFor } from "./stand-ins.ts";
 
 type Recipe = {
   tags: readonly string[];
@@ -35,9 +36,21 @@ function server(name: string, what: Server, tags: readonly string[]): Recipe {
 }
 
 function standIn([tag, what]: [string, StandIn]): [string, Recipe] {
-  const make: Recipe["make"] = async (target, log) => await makeStandIn(what, tag, await imageArchive("redis:7"), target, log);
+  const make: Recipe["make"] = async (target, log) => await makeStandIn(what, [tag], await debianRedis(), target, log);
   const file = `stand-in-${basename(tag).replace(":", "-")}`;
   return [file, { tags: [tag], what: `stand-in for the image ${tag}`, make, sources: sourcesOf(what) }];
+}
+
+const REDIS_7 = server("7", { flavour: "redis", suite: "bookworm" }, ["7.0"]);
+const debianRedis = (): Promise<string> => archiveOf("redis-7", REDIS_7);
+
+/** One image under the tags of Debian's servers. An image of Valkey has the commands of Redis too, but not the reverse. */
+function given(from: GivenServer): Recipe {
+  const what = standInFor(from);
+  const replaced = from.name === "redis" ? ["redis-7", "redis-8"] : ["redis-7", "redis-8", "valkey-8", "valkey-9"];
+  const tags = replaced.flatMap((file) => CATALOG[file]?.tags ?? []);
+  const make: Recipe["make"] = async (target, log) => await makeStandIn(what, tags, await debianRedis(), target, log);
+  return { tags, what: `image with the programs of ${from.bin}`, make, sources: [...sourcesOf(what), from.server, from.cli] };
 }
 
 type Make = (tags: readonly string[], target: string, log: string) => Promise<void>;
@@ -55,7 +68,7 @@ const CATALOG: Readonly<Record<string, Recipe>> = {
     make: async (target, log) =>
       await writeArchive(await buildPause(), [PAUSE_IMAGE], { Entrypoint: ["/pause"], User: "65535:65535" }, target, log),
   },
-  "redis-7": server("7", { flavour: "redis", suite: "bookworm" }, ["7.0"]),
+  "redis-7": REDIS_7,
   "redis-8": server("8", { flavour: "redis", suite: "trixie" }, ["8.0"]),
   "valkey-8": server("8", { flavour: "valkey", suite: "trixie" }, ["8.1"]),
   "valkey-9": server("9", { flavour: "valkey", suite: "forky" }, ["9.1"]),
@@ -100,14 +113,16 @@ export function fullName(image: string): string {
 /** Returns the path of an image's docker-archive. Builds a missing archive. The name may be short ("valkey:9"). */
 export async function imageArchive(image: string): Promise<string> {
   const name = fullName(image);
-  const recipes = Object.entries(CATALOG);
+  const recipes = Object.entries({ ...(GIVEN_SERVER && { "given-server": given(GIVEN_SERVER) }), ...CATALOG });
   const found = recipes.find(([, recipe]) => recipe.tags.some((tag) => tag === name));
   if (found === undefined) {
     throw new Error(`no image ${name} here; known are ${allImages().join(", ")}; or give the tar file of a docker-archive`);
   }
-  const [file, recipe] = found;
-  return await cached({ path: `images/${file}-${recipeHash(recipe)}.tar`, what: recipe.what, make: recipe.make, kept: 2 });
+  return await archiveOf(...found);
 }
+
+const archiveOf = (file: string, recipe: Recipe): Promise<string> =>
+  cached({ path: `images/${file}-${recipeHash(recipe)}.tar`, what: recipe.what, make: recipe.make, kept: 2 });
 
 function recipeHash(recipe: Recipe): string {
   const entrypoint = readFileSync(join(SOURCES, "images", "files", "docker-entrypoint.sh"));
@@ -123,5 +138,5 @@ function recipeHash(recipe: Recipe): string {
 export async function archivesOf(images: readonly string[]): Promise<string[]> {
   const archives: string[] = [];
   for (const image of images) archives.push(image.endsWith(".tar") ? image : await imageArchive(image));
-  return archives;
+  return [...new Set(archives)];
 }

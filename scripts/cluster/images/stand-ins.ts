@@ -2,13 +2,25 @@
  * Stand-ins for today's official images of Redis and Valkey. Each has a server of conda-forge, and follows its original
  * in the entrypoint's rules, the user, the mode of /data and VOLUME.
  */
-import { chmodSync, chownSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { type CondaPackages, condaPrefix } from "../build/conda.ts";
 import { downloadFromSuite } from "../build/debian.ts";
 import { SOURCES } from "../paths.ts";
 import { run } from "../process.ts";
 import { type ImageConfig, writeArchive } from "./archive.ts";
+import type { GivenServer } from "./given-server.ts";
 import { patchProtectedMode } from "./protected-mode.ts";
 
 export interface StandIn {
@@ -20,6 +32,8 @@ export interface StandIn {
   readonly volume: boolean;
   /** BusyBox instead of Debian's tools, as in an Alpine image. The C library is glibc all the same. */
   readonly busybox?: true;
+  /** a folder with the programs, instead of those of conda-forge */
+  readonly bin?: string;
 }
 
 const CHOWN_ALL = "entrypoint-chown-all.sh";
@@ -33,6 +47,13 @@ export const STAND_INS = {
   "docker.io/library/redis:8.8-hardened": { ...REDIS_8, entrypoint: undefined },
   "docker.io/valkey/valkey:9.1.0": { flavour: "valkey", version: "9.1.0", entrypoint: CHOWN_ALL, volume: false },
 } as const satisfies Record<string, StandIn>;
+
+/** The newest stand-in of a given server's product, with the programs of that server. */
+export const standInFor = ({ name, version, bin }: GivenServer): StandIn => ({
+  ...(name === "redis" ? REDIS_8 : STAND_INS["docker.io/valkey/valkey:9.1.0"]),
+  version,
+  bin,
+});
 
 export const packagesOf = ({ flavour, version }: StandIn): CondaPackages => ({ [`${flavour}-server`]: version });
 
@@ -53,13 +74,19 @@ const BIN = "usr/local/bin";
 const BESIDE_BUSYBOX = ["/usr/bin/setpriv", "/usr/bin/getent"];
 
 /** @param base the archive of a Debian image with OpenSSL 3 and the user redis */
-export async function makeStandIn(standIn: StandIn, tag: string, base: string, target: string, log: string): Promise<void> {
+export async function makeStandIn(
+  standIn: StandIn,
+  tags: readonly string[],
+  base: string,
+  target: string,
+  log: string,
+): Promise<void> {
   const { flavour } = standIn;
   const debian = `${target}-root`;
   mkdirSync(debian);
   await run("sh", ["-c", 'tar -xOf "$1" layer.tar | tar -xp --numeric-owner -C "$2"', "sh", base, debian], { log });
   const programs = await replaceServer(debian, standIn, log);
-  if (standIn.entrypoint === undefined) return await makeHardened(debian, standIn, tag, target, log);
+  if (standIn.entrypoint === undefined) return await makeHardened(debian, standIn, tags, target, log);
   const root = standIn.busybox ? await busyboxRoot(debian, programs, flavour, log) : debian;
   if (flavour === "valkey") await run("sed", ["-i", "s/^redis:/valkey:/", "etc/passwd", "etc/group"], { cwd: root, log });
 
@@ -69,16 +96,22 @@ export async function makeStandIn(standIn: StandIn, tag: string, base: string, t
   chmodSync(data, flavour === "valkey" ? 0o1777 : 0o755);
   const script = readFileSync(entrypointFile(standIn.entrypoint), "utf8").replaceAll("@FLAVOUR@", flavour);
   writeFileSync(join(root, BIN, "docker-entrypoint.sh"), script, { mode: 0o755 });
-  await writeArchive(root, [tag], serverConfig(standIn), target, log);
+  await writeArchive(root, tags, serverConfig(standIn), target, log);
 }
 
 /** Makes an image without a shell, a tool or even /etc/passwd. It starts its server directly, and not as root. */
-async function makeHardened(debian: string, standIn: StandIn, tag: string, target: string, log: string): Promise<void> {
+async function makeHardened(
+  debian: string,
+  standIn: StandIn,
+  tags: readonly string[],
+  target: string,
+  log: string,
+): Promise<void> {
   const programs = ["server", "cli"].map((tool) => `/${BIN}/${standIn.flavour}-${tool}`);
   const root = await copyWithLibraries(debian, programs, log);
   mkdirSync(join(root, "data"));
   chownSync(join(root, "data"), NONROOT, NONROOT);
-  await writeArchive(root, [tag], { ...serverConfig(standIn), Entrypoint: [], User: `${NONROOT}:${NONROOT}` }, target, log);
+  await writeArchive(root, tags, { ...serverConfig(standIn), Entrypoint: [], User: `${NONROOT}:${NONROOT}` }, target, log);
 }
 
 /** Copies programs of `debian` and their libraries into a new root folder. Returns its path. */
@@ -109,8 +142,10 @@ async function replaceServer(root: string, standIn: StandIn, log: string): Promi
   for (const folder of [bin, join(root, "usr/bin")])
     for (const name of readdirSync(folder).filter((one) => /^(redis-|docker-entrypoint)/.test(one))) rmSync(join(folder, name));
 
-  const from = join(await condaPrefix(packagesOf(standIn)), "bin");
-  const programs = ["server", "cli", "benchmark"].map((tool) => `${flavour}-${tool}`);
+  const from = standIn.bin ?? join(await condaPrefix(packagesOf(standIn)), "bin");
+  const programs = ["server", "cli", "benchmark"]
+    .map((tool) => `${flavour}-${tool}`)
+    .filter((name) => existsSync(join(from, name)));
   for (const name of programs) await run("strip", ["--strip-debug", "-o", join(bin, name), join(from, name)], { log });
   const server = join(bin, `${flavour}-server`);
   writeFileSync(server, patchProtectedMode(readFileSync(server), standIn.version));

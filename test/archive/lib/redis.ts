@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Redis, type RedisOptions } from "ioredis";
 import { condaPrefix } from "../../../scripts/cluster/build/conda.ts";
+import { GIVEN_SERVER } from "../../../scripts/cluster/images/given-server.ts";
 import { packagesOf, STAND_INS } from "../../../scripts/cluster/images/stand-ins.ts";
 import { until } from "../../boot/wait.ts";
 import { reserveNetwork } from "../../servers/network.ts";
@@ -18,7 +19,10 @@ const VERSIONS = {
   "valkey 9.1": STAND_INS["docker.io/valkey/valkey:9.1.0"],
 } as const;
 export type Version = keyof typeof VERSIONS;
-export const ALL_VERSIONS = Object.keys(VERSIONS) as Version[];
+/** A given server replaces all versions but 6.2, and runs under the name of the newest one of its product. */
+export const ALL_VERSIONS: Version[] = GIVEN_SERVER
+  ? [GIVEN_SERVER.name === "redis" ? "redis 8.8" : "valkey 9.1"]
+  : (Object.keys(VERSIONS) as Version[]);
 
 /** The limit of each wait, which is only there against a hang. */
 export const PATIENCE_MS = 300_000;
@@ -26,6 +30,7 @@ const PORT = 6379;
 
 /** Returns the path of a program of this version, such as "server" or "benchmark". */
 export async function programOf(version: Version, name: string): Promise<string> {
+  if (GIVEN_SERVER && version !== "redis 6.2") return join(GIVEN_SERVER.bin, `${GIVEN_SERVER.name}-${name}`);
   return join(await condaPrefix(packagesOf(VERSIONS[version])), "bin", `${VERSIONS[version].flavour}-${name}`);
 }
 
