@@ -28,6 +28,14 @@ disconnect_clients() {
   own client kill type pubsub >/dev/null
 }
 
+# A sentinel's PING waits behind its hello, which a pause blocks. On a new connection it sends PING first (sentinel.c:
+# sentinelReconnectInstance). So this keeps the sentinels from replacing a held master, to which the Service still leads.
+answer_sentinels() {
+  for client_id in $(own client list type normal | sed -n 's/^id=\([0-9]*\) .* name=sentinel-[0-9a-f]*-cmd .* flags=b .*/\1/p'); do
+    own client kill id "$client_id" >/dev/null
+  done
+}
+
 # True if no handler has sent this server a command for 10 s. The connection of a lost handler stays open for minutes.
 handlers_are_away() {
   own client list | awk '/^id=/ { answers = 1 } / name=redis-ha .* idle=[0-9] / { found = 1 } END { exit found || !answers }'

@@ -3,8 +3,9 @@
 
 # How often the watcher of a server that has a master looks for a change.
 HA_ROUND_S=10
-# With a volume, it must soon notice a change of its role (kept-files.sh).
-HA_VOLUME_ROUND_S=2
+# With a volume, it must soon notice a change of its role (kept-files.sh). Beside a master, it must notice a hold well
+# within down-after (hold.sh: answer_sentinels).
+HA_SHORT_ROUND_S=2
 # A script does its work this often in any case. That covers a value which was another one only while the script read it.
 HA_LONGEST_REST_S=3600
 # With TLS the watcher also has work that only the clock causes: it stops trusting a former CA (tls.sh).
@@ -20,9 +21,9 @@ questions_to() {
 
 # The watcher's sleep. It ends when something that a round reads differs from `rest_digest`.
 rest() {
-  longest_s=$HA_LONGEST_REST_S period_s=$HA_ROUND_S
+  longest_s=$HA_LONGEST_REST_S period_s=${round_s:-$HA_ROUND_S}
   set -- 'info replication' 'config get min-replicas-to-write' 'config get min-replicas-max-lag' 'config get proc-title-template'
-  if has_claims; then period_s=$HA_VOLUME_ROUND_S; fi
+  if has_claims; then period_s=$HA_SHORT_ROUND_S; fi
   set -- "$(questions_to "$HA_PORT" "$@")"
   [ -z "$HA_USERS" ] || set -- "$@" "$HA_USERS/users.acl"
   if [ -n "$HA_TLS" ]; then

@@ -59,6 +59,8 @@ begin_watch() {
 begin_round() {
   # A step that needs another round sets this to the seconds until then. It counts for a settled server.
   rest_s=
+  # The seconds between two looks at a settled server otherwise.
+  round_s=$HA_ROUND_S
   # If above 0, the seconds until ask_failover can act. It counts for a server that is not settled.
   due_in_s=0
   # Whether protect_writes has nothing left to do.
@@ -281,7 +283,7 @@ wait_for_next_round() {
     nap
   elif [ "$settled" = yes ]; then
     quiet_rounds=0
-    sleep "${rest_s:-$HA_ROUND_S}"
+    sleep "${rest_s:-$round_s}"
   else
     wait_for_news
   fi
@@ -410,6 +412,7 @@ as_connected_replica() {
 }
 
 as_master() {
+  round_s=$HA_SHORT_ROUND_S
   settle "this server is the master of $HA_NAME"
   [ -e "$HA_HOME/redis/stopping" ] || track_files_as_master
   protect_writes master
@@ -462,6 +465,8 @@ finish_hold() {
     held_since=$(now)
     observation=
   fi
+  # The master keeps its role if the hold ends. If it does not end in this time, Sentinel may elect another master.
+  if [ "$1" = master ] && [ $(($(now) - held_since)) -le 20 ]; then answer_sentinels; fi
   handlers_are_away || return 0
   if [ "$1" = master ]; then
     ask

@@ -48,8 +48,8 @@ export async function byVotes(
     };
   }
   stopwatch.mark("voted");
-  // Hold the writes and compare the offsets again. The pause may have expired, or a new leader of redis-ha may
-  // have lifted it. The old master could then have writes that the successor lacks.
+  // Hold the writes and compare the offsets again. A new leader of redis-ha may have lifted the hold, and the old
+  // master could then have writes that the successor lacks.
   const why = await extend([successor]);
   if (why !== undefined) return { done: false, why };
   const master = serverOf(context, successor);

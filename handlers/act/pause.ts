@@ -53,18 +53,31 @@ export class Pause {
 
   /** Pauses writes for at least `ms` from now. */
   async start(ms: number = TRANSFER.pauseMs): Promise<ActResult> {
+    return await this.#start([pauseFor(ms)]);
+  }
+
+  /** Begins with a hold. Its setting turns a protection off, so a short pause precedes it. */
+  async startHeld(): Promise<ActResult> {
+    return await this.#start([pauseFor(TRANSFER.pauseMs), ...this.#holdCommands()]);
+  }
+
+  async #start(commands: readonly (readonly string[])[]): Promise<ActResult> {
     if (!this.#leading()) return refused(NOT_LEADING);
     this.#startedAt = performance.now();
-    const [answer] = await this.link.all([pauseFor(ms)]);
+    const answer = (await this.link.all(commands)).at(-1);
     return answer instanceof Error ? failed(`CLIENT PAUSE on ${this.address.ip}: ${messageOf(answer)}`) : DONE;
   }
 
   /** Makes writes wait without a time limit, and without the error NOREPLICAS. Returns whether the server has confirmed it. */
   async hold(): Promise<boolean> {
+    const answers = await this.link.all(this.#holdCommands());
+    return !(answers.at(-1) instanceof Error);
+  }
+
+  #holdCommands(): (readonly string[])[] {
     // The setting comes first here and last in `end`, so that no lost command leaves a pause that nobody can see.
     const setting = this.#member === undefined ? [] : [["CONFIG", "SET", MAX_LAG, HELD]];
-    const answers = await this.link.all([...setting, pauseFor(TRANSFER.holdMs)]);
-    return !(answers.at(-1) instanceof Error);
+    return [...setting, pauseFor(TRANSFER.holdMs)];
   }
 
   /** Keeps this pause, and those that replace it, while this sentinel is silent. Its failover needs no votes. */

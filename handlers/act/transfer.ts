@@ -41,7 +41,7 @@ export interface Paused {
    */
   readonly objection: () => string | undefined;
   /**
-   * Turns the pause into a hold, which lasts until it is lifted. Also waits until these replicas have every byte. Must
+   * Makes sure of a hold, which lasts until it is lifted. Also waits until these replicas have every byte. Must
    * precede the promotion. Returns a reason to abort the promotion, or undefined on success.
    */
   readonly extend: (replicas: readonly MemberFact[]) => Promise<string | undefined>;
@@ -90,11 +90,11 @@ interface NotTransferred {
 export async function transfer(context: ActContext, plan: Transfer): Promise<Transferred | NotTransferred> {
   const { old, stopwatch, sentinels } = plan;
 
-  // 1. Pause writes.
+  // 1. Pause writes. A paused master does not answer the sentinels, so they may replace it. Its pause must then not expire.
   const since = performance.now();
   const pause = new Pause(context, old.link, old.address);
-  const paused = await pause.start(sentinels.length === 0 ? TRANSFER.pauseMs : firstPause(context));
-  if (paused.outcome !== "done") return await goBack(pause, plan, paused);
+  const paused = await (sentinels.length === 0 ? pause.start() : pause.startHeld());
+  if (paused.outcome !== "done") return await goBack(pause, paused);
   stopwatch.mark("paused");
 
   // 2. Wait for equal offsets, and promote.
@@ -111,7 +111,7 @@ export async function transfer(context: ActContext, plan: Transfer): Promise<Tra
       : `redis-ha could not confirm again within ${TRANSFER.catchUpMs} ms that the successor has every write`;
   };
   const promoted = await plan.promote({ old: old.link, stopwatch, since, objection, extend });
-  if (!promoted.done) return await goBack(pause, plan, promoted);
+  if (!promoted.done) return await goBack(pause, promoted);
   if (!context.leading() && !(await isKept(context, plan, promoted))) return { done: false, result: refused(NOT_LEADING) };
 
   // The sentinels may still keep the old master, and redis-ha would then discard the writes to the new one. So the
@@ -157,12 +157,6 @@ async function moveClients(
   return { done: true, master, routed: await patch, disconnected };
 }
 
-/**
- * Keeps the first pause within Sentinel's `down-after`, in case the handlers crash. A longer pause would make the
- * sentinels elect another master while the Service still points to the old master. `extend` turns it into a hold.
- */
-const firstPause = ({ facts }: ActContext): number => Math.min(TRANSFER.promoteWithinMs, facts.settings.downAfterMs);
-
 const undecided = (old: Server, master: Server): string =>
   `${old.name} could not be demoted, and no majority of the sentinels has confirmed ${master.name}. Writes stay paused, and the Service will follow the sentinels`;
 
@@ -186,15 +180,10 @@ async function isKept(context: ActContext, plan: Transfer, { master, record }: P
  * Undoes a transfer: makes the `changed` servers follow the old master again, and lifts the old master's pause. If a
  * changed server does not answer, the policies demote it later. The Service still leads to the old master.
  */
-async function goBack(
-  pause: Pause,
-  { sentinels }: Transfer,
-  { why, changed = [], asked }: Omit<NotPromoted, "done">,
-): Promise<NotTransferred> {
+async function goBack(pause: Pause, { why, changed = [], asked }: Omit<NotPromoted, "done">): Promise<NotTransferred> {
   if (asked !== undefined) pause.keepUntilAnswerOf(asked);
   if (!pause.isOwn) return { done: false, result: refused(NOT_LEADING) };
-  // Extend the short first pause: writes must not resume before the sentinels have confirmed the old master.
-  await Promise.all([sentinels.length > 0 && pause.start(), pointTo(changed, pause.address)]);
+  await pointTo(changed, pause.address);
   const end = await pause.end();
   return { done: false, result: end.outcome === "refused" ? refused(`${why}; ${end.why}`) : failed(why) };
 }

@@ -22,7 +22,7 @@ export const TRANSFER = {
   /** The pause of writes before a hold (`holdMs`), and the pause of a fence. Each retry of a demotion renews it. */
   pauseMs: 10_000,
   /**
-   * The pause that begins directly before the promotion: a year. Only this pause keeps the old master from taking
+   * The pause of a master that is about to be replaced: a year. Only this pause keeps the old master from taking
    * writes, so it must outlast any outage of the handlers. Sentinel does not demote a paused server.
    */
   holdMs: 365 * 24 * 3_600_000,
@@ -40,10 +40,8 @@ export const TRANSFER = {
   /** How long a replica may take to reach the offset of the paused master. On a healthy link it takes under 1 ms. */
   catchUpMs: 1500,
   /**
-   * One deadline, counted from the first pause of writes, applies to three things:
-   * - The promotion must begin by then.
-   * - The promotion must also end by then, if redis-ha promotes the replica itself.
-   * - The first pause (`firstPause`) expires by then, unless redis-ha extends it.
+   * The promotion must begin this long after the first pause of writes at the latest. If redis-ha promotes the replica
+   * itself, it must also end by then.
    */
   promoteWithinMs: 4000,
   /** Time limits for the answer to SENTINEL FAILOVER, and for the promotion. An idle Sentinel promotes in 290 ms. */

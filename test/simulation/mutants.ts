@@ -11,7 +11,7 @@ import type { Change } from "./world/hooks.ts";
 const TRANSFER = "handlers/act/transfer.ts";
 /** Removes both CLIENT PAUSE commands of a hand-over. */
 const NO_PAUSE: readonly Change[] = [
-  change(TRANSFER, "await pause.start(sentinels.length === 0 ? TRANSFER.pauseMs : firstPause(context))", "DONE"),
+  change(TRANSFER, "await (sentinels.length === 0 ? pause.start() : pause.startHeld())", "DONE"),
   change(TRANSFER, "[pause.hold(), ", "[true, "),
 ];
 

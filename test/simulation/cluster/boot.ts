@@ -27,7 +27,7 @@ import {
   type SentinelAnswer,
   type Target,
 } from "./answers.ts";
-import { disconnectClients, endHold, goodReplicas, type HeldPod, handlersAreAway, own } from "./hold.ts";
+import { answerSentinels, disconnectClients, endHold, goodReplicas, type HeldPod, handlersAreAway, own } from "./hold.ts";
 
 export interface Pod extends HeldPod {
   readonly downAfterMs: number;
@@ -120,6 +120,7 @@ export class Watcher {
     const pod = this.#pod;
     const [role, ip = "", port, state] = await roleOf(pod, pod.ip);
     if (role === undefined) return;
+    if (role === "master") this.#restMs = 2000;
     if (role === "master" || state === "connected")
       return this.#settle(Number(port) === REDIS_PORT ? ip : undefined).then(() => this.#protectWrites(role));
     this.#settled = false;
@@ -170,6 +171,7 @@ export class Watcher {
     this.#restMs = 1000;
     if (this.#heldSince === undefined) this.#fact = "";
     this.#heldSince ??= Date.now();
+    if (role === "master" && Date.now() - this.#heldSince <= 20_000) await answerSentinels(pod);
     if (!(await handlersAreAway(pod))) return;
     if (role === "master") {
       await this.#ask();

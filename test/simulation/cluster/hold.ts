@@ -26,6 +26,11 @@ export async function disconnectClients(pod: HeldPod): Promise<void> {
   await own(pod, "CLIENT", "KILL", "TYPE", "pubsub");
 }
 
+/** The model's connections have no IDs, so one made-up filter stands in for CLIENT LIST and each CLIENT KILL ID. */
+export async function answerSentinels(pod: HeldPod): Promise<void> {
+  await own(pod, "CLIENT", "KILL", "BLOCKED", "sentinel");
+}
+
 export async function handlersAreAway(pod: HeldPod): Promise<boolean> {
   const list = await own(pod, "CLIENT", "LIST");
   return typeof list === "string" && !/ name=redis-ha idle=\d /.test(list);

@@ -165,8 +165,10 @@ export class RedisServer extends RedisProcess {
         return "OK";
       case "KILL": {
         if (command[2] === "ID") return this.followers.kill(Number(command[3]));
-        const type = command[3] ?? "";
-        const killed = [...this.connections].filter((one) => one !== connection && one.type === type);
+        const [, , filter, value] = command;
+        const matches = (one: Connection): boolean =>
+          filter === "BLOCKED" ? one.waiting && one.name === value : one.type === value;
+        const killed = [...this.connections].filter((one) => one !== connection && matches(one));
         for (const one of killed) this.close(one);
         return killed.length;
       }

@@ -154,7 +154,6 @@ function setup(facts: GroupFacts = FACTS): Setup {
 
 const callsToOld = (calls: readonly string[]): string[] =>
   calls.filter((line) => line.startsWith("a: ") || line.startsWith("Service"));
-const FIRST_PAUSE = "a: CLIENT PAUSE 4000 WRITE";
 /** The pause of a fence, which is also sent before each retry of a demotion. */
 const PAUSE = "a: CLIENT PAUSE 10000 WRITE";
 const hold = (name: string): string[] => [
@@ -163,7 +162,8 @@ const hold = (name: string): string[] => [
 ];
 const lift = (name: string): string[] => [`${name}: CLIENT UNPAUSE`, `${name}: CONFIG SET min-replicas-max-lag 3`];
 const [HOLD, LIFT] = [hold("a"), lift("a")];
-const USUAL = [FIRST_PAUSE, ...HOLD, "Service patched", `a: ${DEMOTED}`, ...LIFT];
+const START = [PAUSE, ...HOLD];
+const USUAL = [...START, ...HOLD, "Service patched", `a: ${DEMOTED}`, ...LIFT];
 
 const untilLifted = ({ calls }: Setup): Promise<void> => vi.waitFor(() => expect(calls).toContain("a: CLIENT UNPAUSE"));
 
@@ -231,19 +231,12 @@ test("hand-over: the Service moves only when the new master has its replicas", a
   ]);
 });
 
-test("hand-over: the first pause is shorter than down-after, because redis-ha may end before the promotion", async () => {
-  const made = setup();
-  await made.run();
-  const pauseMs = /^a: CLIENT PAUSE (\d+)/.exec(made.calls[0] ?? "")?.[1];
-  expect(Number(pauseMs)).toBeLessThan(FACTS.settings.downAfterMs);
-});
-
 test("hand-over: a lost demotion is repeated before the pause is lifted", async () => {
   const made = setup();
   made.old.failure = failing(2);
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, "Service patched", PAUSE, PAUSE, `a: ${DEMOTED}`, ...LIFT]);
+  expect(callsToOld(made.calls)).toEqual([...START, ...HOLD, "Service patched", PAUSE, PAUSE, `a: ${DEMOTED}`, ...LIFT]);
 });
 
 test("hand-over: a demotion without an answer is confirmed by the server's role", async () => {
@@ -258,7 +251,7 @@ test("hand-over: an old master that cannot be demoted stays held", async () => {
   const made = setup();
   made.old.failure = failing(Number.POSITIVE_INFINITY);
   expect(await made.run()).toEqual({ outcome: "done" });
-  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, ...HOLD, "Service patched", PAUSE]));
+  expect(new Set(callsToOld(made.calls))).toEqual(new Set([...START, ...HOLD, "Service patched", PAUSE]));
 });
 
 test("hand-over: if the sentinels accepted the new master but do not answer, the hand-over is not reverted", async () => {
@@ -266,7 +259,7 @@ test("hand-over: if the sentinels accepted the new master but do not answer, the
   made.sentinel.failure = "silent";
   expect(await made.run()).toEqual({ outcome: "done" });
   await untilLifted(made);
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, `a: ${DEMOTED}`, "Service patched", `a: ${DEMOTED}`, ...LIFT]);
+  expect(callsToOld(made.calls)).toEqual([...START, ...HOLD, `a: ${DEMOTED}`, "Service patched", `a: ${DEMOTED}`, ...LIFT]);
 });
 
 test("hand-over: without a demotion and without an answer of the sentinels, the Service stays and writes stay paused", async () => {
@@ -274,7 +267,7 @@ test("hand-over: without a demotion and without an answer of the sentinels, the 
   made.sentinel.failure = "silent";
   made.old.failure = failing(Number.POSITIVE_INFINITY);
   expect(await made.run()).toMatchObject({ outcome: "refused", why: expect.stringContaining("a could not be demoted") });
-  expect(new Set(callsToOld(made.calls))).toEqual(new Set([FIRST_PAUSE, ...HOLD, PAUSE]));
+  expect(new Set(callsToOld(made.calls))).toEqual(new Set([...START, ...HOLD, PAUSE]));
 });
 
 test("hand-over: if no sentinel accepts the new master, the old master continues", async () => {
@@ -284,14 +277,14 @@ test("hand-over: if no sentinel accepts the new master, the old master continues
     outcome: "failed",
     why: expect.stringContaining("the new master b was not announced"),
   });
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, ...HOLD, PAUSE, ...LIFT]);
+  expect(callsToOld(made.calls)).toEqual([...START, ...HOLD, ...LIFT]);
 });
 
 test("hand-over: while a sentinel has a failover in progress, the old master stays paused", async () => {
   const made = setup();
   made.sentinel.electing = true;
   expect(await made.run()).toMatchObject({ outcome: "refused" });
-  expect(callsToOld(made.calls)).toEqual([FIRST_PAUSE, PAUSE]);
+  expect(callsToOld(made.calls)).toEqual(START);
 });
 
 test("fence: the held master of an interrupted hand-over loses its clients before it is demoted", async () => {
