@@ -7,9 +7,6 @@ import { PREFIX } from "../../model/names.ts";
 import { AMBIENT_ANNOTATION } from "../../model/workloads/mesh.ts";
 import type { KubeObject } from "../types.ts";
 
-/** The maximum total length of the annotations that an object keeps. The annotations of redis-ha fit within it. */
-const MAX_CHARACTERS = 32_768;
-
 /** Longer strings are emptied, except in annotations. The strings that redis-ha uses are all shorter. */
 const MAX_TEXT_LENGTH = 4096;
 /**
@@ -30,14 +27,9 @@ export function trim(object: KubeObject, { keepManagedFields }: { readonly keepM
   delete metadata?.annotations;
   shorten(object);
   if (metadata === undefined || annotations === undefined) return;
-  let remaining = MAX_CHARACTERS;
+  // They have a group's state, so none may be dropped. The API server allows 256 KiB for all of them.
   metadata.annotations = Object.fromEntries(
-    Object.entries(annotations).filter(([key, text]) => {
-      const isUsed = key.startsWith(PREFIX) || key === AMBIENT_ANNOTATION;
-      if (!isUsed || key.length + text.length > remaining) return false;
-      remaining -= key.length + text.length;
-      return true;
-    }),
+    Object.entries(annotations).filter(([key]) => key.startsWith(PREFIX) || key === AMBIENT_ANNOTATION),
   );
 }
 

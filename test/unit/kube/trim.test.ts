@@ -1,7 +1,9 @@
 /** Tests how watched objects are trimmed to save memory. A tenant can make these objects very large. */
 import { expect, test } from "vitest";
+import { MAX_TEXT } from "../../../handlers/secrets/user-record-text.ts";
 import { trim } from "../../../kube/limits/trim.ts";
 import type { KubeObject } from "../../../kube/types.ts";
+import { MARK } from "../../../model/names.ts";
 
 const kept = (annotations: Record<string, string>, keepManagedFields = false): KubeObject["metadata"] => {
   const object: KubeObject = { metadata: { name: "a", managedFields: [{}], annotations } };
@@ -13,10 +15,9 @@ test("only the annotations of redis-ha stay", () => {
   expect(kept({ "redis-ha.io/master": "a", "example.com/large": "x" })?.annotations).toEqual({ "redis-ha.io/master": "a" });
 });
 
-test("annotations of redis-ha stay up to a limit for their total length", () => {
-  const large = "x".repeat(20_000);
-  const annotations = kept({ "redis-ha.io/a": large, "redis-ha.io/b": large, "redis-ha.io/c": "small" })?.annotations;
-  expect(Object.keys(annotations ?? {})).toEqual(["redis-ha.io/a", "redis-ha.io/c"]);
+test("the largest record of users stays, and so does the state beside it", () => {
+  const annotations = { [MARK.userRecord]: "x".repeat(MAX_TEXT.stored), [MARK.history]: "x".repeat(40_000), [MARK.master]: "a" };
+  expect(kept({ ...annotations })?.annotations).toEqual(annotations);
 });
 
 test("managed fields stay only on request", () => {
