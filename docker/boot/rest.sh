@@ -25,6 +25,8 @@ rest() {
   set -- 'info replication' 'config get min-replicas-to-write' 'config get min-replicas-max-lag' 'config get proc-title-template'
   if has_claims; then period_s=$HA_SHORT_ROUND_S; fi
   set -- "$(questions_to "$HA_PORT" "$@")"
+  # This file ends with the guard.
+  [ -z "${guard_pid:-}" ] || set -- "$@" "/proc/$guard_pid/cmdline"
   [ -z "$HA_USERS" ] || set -- "$@" "$HA_USERS/users.acl"
   if [ -n "$HA_TLS" ]; then
     longest_s=$HA_LONGEST_TLS_REST_S

@@ -191,11 +191,6 @@ mv -f "$final" "$conf" || die "cannot write $conf"
 rm -f "$draft"
 umask "$mask"
 
-if [ -n "${REDIS_HA_GUARD_PORT:-}" ] && [ -n "$HA_CLI" ]; then
-  # The guard's task `keep-files` needs these variables.
-  dir=$dir rdb=$rdb aof_dir=$aof_dir aof=$aof major=$major \
-    "$HA_BIN/guard" $$ "$HA_POD_IP" "$REDIS_HA_GUARD_PORT" "$HA_BIN/guard-task" </dev/null 9<&- &
-fi
 {
   # Only the server keeps the lock of the data folder.
   exec 9<&-

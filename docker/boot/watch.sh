@@ -2,8 +2,8 @@
 # shellcheck disable=SC2154 # server, stale, priority, aof_ends, master_ip, master_port and pending come from elsewhere
 # The watcher runs beside a Redis server. While the server waits for a master, the watcher keeps the server from logging
 # failed connections. If redis-ha-handlers does not attach the server to a master, the watcher does. It never makes the
-# server a master. It also applies changed users and certificates, ends a hold that the handlers have left, and raises
-# min-replicas-to-write.
+# server a master. It also keeps the guard running, applies changed users and certificates, ends a hold that the handlers
+# have left, and raises min-replicas-to-write.
 #
 # watch_server is the main loop. Each round asks the server for its ROLE, and runs the function of that state
 # (act_on_role). Then it sleeps (wait_for_next_round).
@@ -28,6 +28,8 @@ begin_watch() {
   target_offset=
   # The process ID of the placeholder, while it runs.
   placeholder=
+  # The process ID of the guard, if the pod has one.
+  guard_pid=
   # The text that `say` logged last, and when.
   said='' said_at=0
 
@@ -92,6 +94,20 @@ stop_placeholder() {
   kill -KILL "$placeholder" 2>/dev/null
   wait "$placeholder" 2>/dev/null
   placeholder=
+}
+
+# Starts the guard, unless it runs. One that has ended leaves its last report in the server, where others rely on it.
+keep_guard() {
+  [ -n "${REDIS_HA_GUARD_PORT:-}" ] && [ -n "$HA_CLI" ] || return 0
+  if [ -n "$guard_pid" ]; then
+    if kill -0 "$guard_pid" 2>/dev/null; then return 0; fi
+    say "the guard has ended, and starts again"
+    rest_digest=
+  fi
+  # The guard's task `keep-files` needs these variables.
+  dir=$dir rdb=$rdb aof_dir=$aof_dir aof=$aof major=$major \
+    "$HA_BIN/guard" "$watched_pid" "$HA_POD_IP" "$REDIS_HA_GUARD_PORT" "$HA_BIN/guard-task" &
+  guard_pid=$!
 }
 
 # say TEXT: logs a new text at once, and a repeated one once a minute
@@ -295,6 +311,7 @@ is_server_running() { kill -0 "$watched_pid" 2>/dev/null; }
 watch_server() {
   watched_pid=$1
   begin_watch
+  keep_guard
   rm -f "$HA_HOME/redis/stopping"
   [ "$master_ip $master_port" != "$HA_PLACEHOLDER_HOST $HA_PLACEHOLDER_PORT" ] || start_placeholder
   # server.sh waits for this file, for up to 1 s, before it starts the server.
@@ -306,6 +323,7 @@ watch_server() {
   fi
   while is_server_running; do
     begin_round
+    keep_guard
     apply_users
     end_aof
     act_on_role

@@ -2,7 +2,7 @@
  * The real guards of a group, with real servers. A stopped master needs the same pause as one that is cut off, and no
  * firewall. test/e2e/guard-pause.test.ts cuts the network.
  */
-import { rename, rm } from "node:fs/promises";
+import { readdir, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { GUARD_REPORT_PARAMETER } from "../../model/servers/guard.ts";
@@ -84,6 +84,30 @@ test.concurrent("the pause works after the password that the pod started with wa
   expect(await call(master, "acl", "setuser", "default", "resetpass", ">another")).toEqual(["OK"]);
   await stopForAWhile(master);
   await until("the pause", async () => /pauses writes.*: OK/.test(await master.redis.log()));
+});
+
+test.concurrent("a guard that is killed starts again, and pauses its master", async (context) => {
+  const group = await startGroup(context, { version: "redis 7.0" });
+  const { master, replica, untilReport } = group;
+  const guardOfMaster = async (): Promise<number | undefined> => {
+    const words = `/guard ${master.redis.pid} ${master.ip} `.replaceAll(" ", "\0");
+    const pids = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
+    const commands = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "")));
+    return Number(pids[commands.findIndex((command) => command.includes(words))]) || undefined;
+  };
+  await untilReport(master, { state: "armed" });
+  await stopForAWhile(master);
+  await untilReport(master, { state: "armed", pauses: 1, standing: "good" });
+
+  process.kill(await until("the guard", guardOfMaster), "SIGKILL");
+  await untilReport(master, { state: "armed", pauses: 0 });
+  await untilReport(replica, { state: "armed", connected: 2 });
+  await guardConnection(group, master);
+  master.redis.signal("SIGSTOP");
+  await pause(3 * GUARD.stoppedMs);
+  await until("the second step", async () => (await master.redis.log()).split("because it is stopped or cut off").length > 2);
+  master.redis.signal("SIGCONT");
+  await untilReport(master, { pauses: 1 });
 });
 
 test.concurrent("the guard does not arm with fewer peers than the quorum, and says why", async (context) => {
