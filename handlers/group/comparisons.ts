@@ -12,6 +12,7 @@ import type { GroupNotifier } from "../act/notifier.ts";
 import { compareServers } from "../decide/adoption/compare-servers.ts";
 import { type CopyPair, copyPair } from "../decide/adoption/server-pair.ts";
 import { isManagedUser } from "../decide/rules/managed-users.ts";
+import { mayHaveEditedFiles } from "../observe/lookups/edited-files.ts";
 import { attemptsAt } from "../observe/servers/carry-attempts.ts";
 import type { GroupLinks } from "../observe/servers/group-links.ts";
 import { readProfile } from "../observe/servers/server-profile.ts";
@@ -26,6 +27,8 @@ interface Starts {
   readonly pair: string;
   readonly old: ServerStart | undefined;
   readonly next: ServerStart | undefined;
+  /** as in `ServerPair`; absent until a comparison needs it */
+  mayHaveEditedFiles?: boolean;
 }
 
 export class Comparisons {
@@ -59,11 +62,13 @@ export class Comparisons {
     const tuning = facts.masterService?.tuning ?? [];
     const [old, next] = await Promise.all([readProfile(source, from.redis, tuning), readProfile(target, to.redis, tuning)]);
     if (old === undefined || next === undefined) return undefined;
+    if (!isRelease && old.changed.users && !(await this.#readEdits(starts))) return undefined;
     const attempts = attemptsAt(target, to.redis.runId);
     const result = compareServers({
       old: { ...old, start: starts.old },
       next: { ...next, start: starts.next },
       isRelease,
+      mayHaveEditedFiles: starts.mayHaveEditedFiles === true,
       // A plain pod does not get the users of the annotation `users-from` by itself.
       isManagedUser: (name) => isManagedUser(isRelease ? { members: facts.members } : facts, name),
       attemptOf: (difference) => attempts.of(difference),
@@ -83,6 +88,19 @@ export class Comparisons {
       this.#starts = isRelease ? { pair, old: undefined, next: undefined } : undefined;
     }
     return this.#starts;
+  }
+
+  /** Returns false if the API server has not answered. */
+  async #readEdits(starts: Starts): Promise<boolean> {
+    const { kube, group } = this.#options;
+    try {
+      starts.mayHaveEditedFiles ??=
+        starts.old === undefined || (await mayHaveEditedFiles(kube, group.namespace, starts.old, PODS_MS));
+      return true;
+    } catch (error) {
+      this.#notifier.logFailure("the ConfigMaps and Secrets of the plain Redis could not be read", { err: messageOf(error) });
+      return false;
+    }
   }
 
   /** The watch keeps no arguments of a pod, and the handlers may list pods but not get one. */

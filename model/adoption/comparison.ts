@@ -20,6 +20,10 @@ export interface ServerStart {
   readonly sources: string;
   /** the folders of the container whose files outlive the pod */
   readonly volumes: readonly string[];
+  /** the ConfigMaps and Secrets of the pod's volumes */
+  readonly files: readonly { readonly kind: "configMaps" | "secrets"; readonly name: string }[];
+  /** when the pod started, in ms since 1970. An init container may have read those files then */
+  readonly startedAt: number;
 }
 
 export interface Module {

@@ -64,6 +64,10 @@ export const ON_SERVERS = {
     (old: AdvisedServer, user: string) =>
       say`Take out of that user's rules what the new server does not know. See them: ${onServer(old, shell`acl getuser ${user}`)}. To give the user up instead, which locks out its clients, run: ${onServer(old, shell`acl deluser ${user}`)}`,
   ),
+  settleUser: risky(
+    (old: AdvisedServer, user: string, newPod: string) =>
+      say`See that user's present rules: ${onServer(old, shell`acl getuser ${user}`)}. To keep them, write them into your configuration, and delete the pod ${newPod}. Otherwise repeat your edit on ${old.pod} with ACL SETUSER, or delete the user, which locks out its clients: ${onServer(old, shell`acl deluser ${user}`)}`,
+  ),
   dropPasswordForSync: risky(
     (old: AdvisedServer) =>
       say`See its clients: ${onServer(old, "client list")}. Remove the password of ${old.pod} until the group has copied the data, which admits everybody and locks out new connections that send one: CONFIG SET requirepass ""`,

@@ -4,9 +4,13 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runTimeChanges } from "../../cli/doctor/run-time-check.ts";
 import { groupStatus } from "../../handlers/status/group-status.ts";
+import { PATH } from "../../kube/paths.ts";
+import { ADVICE } from "../../model/advice/catalogue.ts";
+import { serverOf } from "../../model/advice/servers.ts";
+import { followByHand } from "../advice/follow.ts";
 import type { Pod } from "./pod.ts";
 import { until } from "./wait.ts";
-import { canLogIn, Workload } from "./workload.ts";
+import { canLogIn, GROUP_PASSWORD, Workload } from "./workload.ts";
 
 /** The plain server starts its copy at once. */
 const QUICK = ["--repl-diskless-sync-delay", "0"];
@@ -94,6 +98,51 @@ test.concurrent("an edited configuration file wins", async () => {
     expect(await master.config("maxmemory", "timeout")).toEqual({ maxmemory: "209715200", timeout: "0" });
     expect([await canLogIn(master, "shop", "new"), await canLogIn(master, "former", "former")]).toEqual([true, false]);
     expect(eventsOf(workload, /CarriedOver|Blocked/)).toEqual([]);
+  });
+});
+
+/** Starts a plain Redis with an ACL file from a Secret, and gives it the user `late` at run time. */
+async function withAclFile(workload: Workload) {
+  const file = await scratch(workload, "users.acl");
+  const write = async (users: string) => {
+    await writeFile(file, `user default on >${GROUP_PASSWORD} ~* &* +@all\n${users}`);
+    const managedFields = [{ time: new Date().toISOString() }];
+    workload.handlers.api.put(PATH.secrets("default", "users"), { metadata: { name: "users", managedFields } });
+  };
+  await write("user shop on >old\nuser former on >former\n");
+  const manifest = { args: ["--aclfile", file, ...QUICK], secret: "users" };
+  const plain = await workload.startPlain(manifest);
+  await configure(plain, "acl", "setuser", "late", "on", ">late");
+  return { plain, manifest, write };
+}
+
+test.concurrent("no user that an edit of the ACL file has revoked is carried over", async () => {
+  await Workload.run("redis 7.0", async (workload) => {
+    const { plain, manifest, write } = await withAclFile(workload);
+    await write("user shop on >new\n");
+    const first = await workload.startMember(manifest);
+    const message = await workload.handlers.untilNotice("AdoptionBlocked");
+    for (const user of ["former", "late", "shop"]) expect(message).toContain(`it differs in the user ${user}`);
+    expect([await canLogIn(first, "shop", "old"), await canLogIn(first, "former", "former")]).toEqual([false, false]);
+
+    // Each of the three ways that the message offers.
+    const old = serverOf(workload.handlers.view().facts, plain.uid);
+    await followByHand(ADVICE.settleUser(old, "former", first.uid), message, async () => {
+      await plain.call("acl", "deluser", "former");
+      await configure(plain, "acl", "setuser", "shop", "resetpass", ">new");
+      await write("user shop on >new\nuser late on >late\n");
+      await workload.remove(first);
+    });
+    const master = await workload.adopt(plain, manifest);
+    expect(await master.call("acl", "users")).toEqual(["default", "late", "shop"]);
+    expect([await canLogIn(master, "shop", "old"), await canLogIn(master, "shop", "new")]).toEqual([false, true]);
+  });
+});
+
+test.concurrent("beside an ACL file that nobody has edited, a user of the running server is carried over", async () => {
+  await Workload.run("redis 7.0", async (workload) => {
+    const { plain, manifest } = await withAclFile(workload);
+    expect(await canLogIn(await workload.adopt(plain, manifest), "late", "late")).toBe(true);
   });
 });
 

@@ -19,6 +19,8 @@ export interface Manifest {
   readonly args?: readonly string[];
   /** the folder at which the pod has a claim */
   readonly volume?: string;
+  /** the name of a Secret among the pod's volumes */
+  readonly secret?: string;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
@@ -136,15 +138,19 @@ export class Workload {
     return [`The group is ${state}, with the master ${master?.uid}`, ...(await Promise.all(pods.map(describePod)))].join("\n");
   }
 
-  #register({ uid }: Pod, { args = [], volume, annotations = {} }: Manifest, command: string[]): void {
+  #register({ uid }: Pod, { args = [], volume, secret, annotations = {} }: Manifest, command: string[]): void {
     const ownerReferences = [{ apiVersion: "apps/v1", kind: "ReplicaSet", name: "cache-1a", uid: "set", controller: true }];
     const volumeMounts = volume === undefined ? [] : [{ name: "disk", mountPath: volume }];
     const pod: PodObject = {
       metadata: { name: uid, uid, annotations, labels: { "pod-template-hash": "1a" }, ownerReferences },
       spec: {
         containers: [{ name: "redis", image: "redis", command, args: [...args], volumeMounts }],
-        volumes: [{ name: "disk", persistentVolumeClaim: { claimName: "disk" } }],
+        volumes: [
+          { name: "disk", persistentVolumeClaim: { claimName: "disk" } },
+          ...(secret === undefined ? [] : [{ name: "files", secret: { secretName: secret } }]),
+        ],
       },
+      status: { startTime: new Date().toISOString() },
     };
     this.handlers.api.put(PATH.pods("default", uid), pod);
   }

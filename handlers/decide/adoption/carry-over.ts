@@ -10,7 +10,7 @@ import { REASON } from "../../../model/reasons.ts";
 import { listed } from "../../../model/text/short.ts";
 import { printableName } from "../../../model/users/acl-users.ts";
 import { type Step, waiting } from "../policy.ts";
-import { IMMUTABLE, READS_PASSWORD } from "./compare-servers.ts";
+import { IMMUTABLE, MAY_BE_REVOKED, READS_PASSWORD } from "./compare-servers.ts";
 
 /** The action that carries over or reports what the comparison of these two servers has found; empty: there is nothing. */
 export function carryOver({ comparison }: GroupFacts, from: ComparedServer, to: ComparedServer): CarryOverAction[] {
@@ -43,6 +43,7 @@ export function beforeAdoption(facts: GroupFacts, from: ComparedServer, to: Comp
 function inWords(difference: Difference): string {
   const name = printableName(difference.name);
   if (difference.kind === "module") return `it lacks the module ${name}`;
+  if (difference.refusal === MAY_BE_REVOKED) return `it differs in the user ${name}, and ${MAY_BE_REVOKED}`;
   if (difference.kind !== "setting") return `it refuses the user ${name} (${difference.refusal})`;
   const [old, next] = [difference.old, difference.next].map((value) => printableName(value) || '""');
   return name === "dir"
@@ -65,6 +66,7 @@ function mend(facts: GroupFacts, compared: Compared, obstacles: readonly Differe
   if (ofStart.length === 0 && first?.kind === "setting")
     return `The new server says: ${first.refusal}. ${ADVICE.acceptNewValue(old, first.name, first.next).text}`;
   if (ofStart.length === 0 && first?.refusal === READS_PASSWORD) return `To go on, ${ADVICE.denyConfigGet(old, first.name).text}`;
+  if (ofStart.length === 0 && first?.refusal === MAY_BE_REVOKED) return ADVICE.settleUser(old, first.name, to.name).text;
   if (ofStart.length === 0) return ADVICE.giveUpUser(old, first?.name ?? "").text;
   const options = ofStart.map((one): readonly string[] => {
     if (one.kind === "module") return ["loadmodule", one.load[0] ?? "PATH", ...(hasArguments(one) ? ["ARGUMENTS"] : [])];

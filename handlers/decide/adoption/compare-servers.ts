@@ -2,7 +2,7 @@
  * Sorts the differences between a running server and the one that is to take over from it. The result leaves out what is
  * redis-ha's own, what the user has changed in this update, and new defaults. Pure.
  *
- * A configuration file cannot be read, and an edited ConfigMap leaves no trace. But a server counts its commands: if it
+ * A configuration file cannot be read, and an edited ConfigMap does not show what it had before. But a server counts its commands: if it
  * has never run CONFIG SET, each of its values comes from its start.
  */
 
@@ -19,6 +19,8 @@ export interface ServerPair {
   readonly next: ServerProfile;
   /** true: `old` is the group's last pod, and `next` runs without redis-ha */
   readonly isRelease: boolean;
+  /** whether a ConfigMap or Secret of the old pod may have changed since that pod started */
+  readonly mayHaveEditedFiles?: boolean;
   /** whether redis-ha sets this user in another way */
   readonly isManagedUser: (name: string) => boolean;
   readonly attemptOf: (difference: Difference) => Attempt | undefined;
@@ -193,6 +195,10 @@ function differingUsers(pair: ServerPair): Difference[] {
   if (old.users === undefined || next.users === undefined) return [];
   const isStartChanged = isOptionChanged(pair, "user") || isOptionChanged(pair, "aclfile");
   const mayBeEdited = isStartChanged || next.hasConfigFile || (next.settings?.get("aclfile") ?? "") !== "";
+  // A plain Redis does not say which users come from its files. Carrying one over could undo the edit that has revoked it.
+  const hadFile = old.hasConfigFile || (old.settings?.get("aclfile") ?? "") !== "";
+  const areFilesChanged = hadFile && (pair.mayHaveEditedFiles === true || areSourcesChanged(pair));
+  const isInDoubt = !pair.isRelease && old.changed.users && (isStartChanged || areFilesChanged);
   const declares = ({ declaredUsers = "" }: ServerProfile, name: string): boolean =>
     declarationOf(declaredUsers, name) !== undefined;
   const isWish = (name: string): boolean => {
@@ -209,6 +215,8 @@ function differingUsers(pair: ServerPair): Difference[] {
         ? ofDeclaredUser(pair, change)
         : ({ kind: "user", ...change, verdict: "carry" } as const);
       if (user === undefined) return [];
+      const mayBeRevoked = change.rules !== undefined && (change.name !== DEFAULT_USER || declares(next, change.name));
+      if (isInDoubt && mayBeRevoked && user.verdict === "carry") return [{ ...user, verdict: "block", refusal: MAY_BE_REVOKED }];
       if (wouldReadPassword(pair, change)) return [{ ...user, verdict: "block", refusal: READS_PASSWORD }];
       const attempt = pair.attemptOf(user);
       if (attempt?.refusal === undefined) return attempt === undefined ? [user] : [];
@@ -216,6 +224,8 @@ function differingUsers(pair: ServerPair): Difference[] {
       return [{ ...user, verdict: change.name === DEFAULT_USER ? "report" : "block", refusal: attempt.refusal }];
     });
 }
+
+export const MAY_BE_REVOKED = "its configuration may have been edited to remove or change that user";
 
 export const READS_PASSWORD = "in a group, CONFIG GET would show it the password of the user default";
 

@@ -13,6 +13,8 @@ const MAX = { text: 64 * 1024, options: 256, volumes: 32, path: 512 } as const;
 const INJECTED_VARIABLE = /^(REDIS_HA_|(REDIS|VALKEY)CLI_AUTH$)/;
 /** Charts restart their pods after a change of a ConfigMap with an annotation such as `checksum/config`. */
 const CHECKSUM_ANNOTATION = /checksum|hash|sha\d/i;
+/** Kubernetes and OpenShift mount these into every pod. */
+const CLUSTER_CONFIG_MAPS = ["kube-root-ca.crt", "openshift-service-ca.crt"];
 const OPTION_START = /(?:^|[\s"'])--(?=[a-zA-Z])/;
 const VARIABLE_REFERENCE = /\$[({]?(\w{1,128})/g;
 
@@ -48,10 +50,14 @@ export function serverStart(pod: Pod, containerName: string | undefined): Server
       parts.map(([beforeOptions = ""]) => beforeOptions.trim()),
       variables.map(({ name, valueFrom }) => [name, valueFrom]),
       container.envFrom ?? [],
-      (pod.spec?.volumes ?? []).flatMap(({ configMap }) => configMap?.name ?? []).filter((name) => name !== "kube-root-ca.crt"),
+      (pod.spec?.volumes ?? [])
+        .flatMap(({ configMap }) => configMap?.name ?? [])
+        .filter((name) => !CLUSTER_CONFIG_MAPS.includes(name)),
       annotations.filter(([key]) => !key.startsWith(PREFIX) && CHECKSUM_ANNOTATION.test(key)).sort(),
     ]),
     volumes: lastingFolders(pod, container),
+    files: filesOf(pod),
+    startedAt: Date.parse(pod.status?.startTime ?? "") || 0,
   };
 }
 
@@ -80,6 +86,20 @@ function optionsOf(options: readonly string[], variables: NonNullable<Container[
     found.set(name, digest([found.get(name), values, referred]));
   }
   return found;
+}
+
+function filesOf({ spec }: Pod): ServerStart["files"] {
+  const sources = (spec?.volumes ?? []).flatMap(({ configMap, secret, projected }) => [
+    { configMap, secret: secret && { name: secret.secretName } },
+    ...(projected?.sources ?? []),
+  ]);
+  return sources
+    .flatMap(({ configMap, secret }) => [
+      { kind: "configMaps" as const, name: shortCopy(configMap?.name ?? "") },
+      { kind: "secrets" as const, name: shortCopy(secret?.name ?? "") },
+    ])
+    .filter(({ name }) => name !== "" && !CLUSTER_CONFIG_MAPS.includes(name))
+    .slice(0, MAX.volumes);
 }
 
 function lastingFolders({ spec }: Pod, { volumeMounts = [] }: Container): string[] {
