@@ -76,8 +76,8 @@ is_first_finding_valid() {
   [ "${placed_at%:*}" -lt "$(inode_changed "$(origin_note)")" ]
 }
 
-# Sets `origin_fields` to the fields `origin`, `stopped` and `final` of the boot report, and `origin` to the word of FileOrigin.
-# Both are empty if the server will load no data.
+# Sets `origin_fields` to the fields `origin`, `stopped`, `final` and `content` of the boot report, and `origin` to the word of
+# FileOrigin. Both are empty if the server will load no data.
 note_origin() {
   origin_fields='' origin=''
   has_claims || return 0
@@ -94,6 +94,7 @@ note_origin() {
   *:-) origin_fields="$origin stopped=${stopped_at}000" ;;
   *) origin_fields="$origin stopped=${stopped_at}000 final=$stop_position" ;;
   esac
+  origin_fields="$origin_fields content=$(content_of "$newest")"
   if is_first_finding_valid "$origin"; then
     origin_fields=$(grep -sExm 1 '[a-z]+:[0-9]+:[0-9]+( [a-z]+=[0-9a-f:]+)*' "$(origin_note)" || line "$origin_fields")
   fi

@@ -30,15 +30,25 @@ rdb_identity() { line "$(stat -Lc %i:%h:%s:%Y "$rdb" 2>/dev/null):$(created_at "
 
 last_aof_bytes() { bytes_of "$(aof_files | tail -n 1)"; }
 
+# end_of FILE BYTES: prints that number, and what the file has just before that offset.
+end_of() {
+  skipped=$(($2 > IDENTITY_BYTES ? $2 - IDENTITY_BYTES : 0))
+  echo "$2"
+  # Unlike `tail`, this seeks.
+  dd if="$1" bs=1 skip=$skipped count=$(($2 - skipped)) 2>/dev/null
+}
+
+# content_of KIND: prints a checksum that all copies of the snapshot, or of the append-only file, have in common.
+content_of() {
+  if [ "$1" = aof ]; then aof_identity "$(last_aof_bytes)"; else end_of "$rdb" "$(bytes_of "$rdb")" | sha1sum; fi | cut -c 1-12
+}
+
 # aof_identity BYTES: a checksum that stays the same while the last file grows beyond BYTES.
 aof_identity() {
   last_part=$(aof_files | tail -n 1)
   aof_files | while IFS= read -r name; do
     if [ "$name" = "$last_part" ]; then bytes=$1; else bytes=$(bytes_of "$name"); fi
-    skipped=$((bytes > IDENTITY_BYTES ? bytes - IDENTITY_BYTES : 0))
-    echo "$bytes"
-    # Unlike `tail`, this seeks.
-    dd if="$name" bs=1 skip=$skipped count=$((bytes - skipped)) 2>/dev/null
+    end_of "$name" "$bytes"
   done | sha1sum | cut -c 1-40
 }
 

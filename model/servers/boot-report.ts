@@ -72,6 +72,8 @@ export interface FileOrigin {
   readonly placedAt: number;
   /** the age of the data at that start */
   readonly writtenAt: number;
+  /** a checksum of the files at that start. Older boot scripts omit it */
+  readonly content?: string | undefined;
 }
 
 /**
@@ -85,7 +87,7 @@ export type DefaultUser = "requirepass" | "aclfile" | "config";
 /**
  * Reads `redis-ha uid=… boot=… rdb=MTIME:BYTES aof=MTIME:BYTES stale=yes|no aof-on=yes|no
  * default-user=requirepass|aclfile|config keys=yes|no conf=CHECKSUM priority=NUMBER [aof-used=yes] [repaired=yes] [deferred=yes]
- * [origin=KIND:PLACED:WRITTEN] [stopped=TIME] [final=REPLID:OFFSET]`, with times in ms. Missing fields get defaults.
+ * [origin=KIND:PLACED:WRITTEN] [stopped=TIME] [final=REPLID:OFFSET] [content=CHECKSUM]`, with times in ms. Missing fields get defaults.
  * Returns undefined if `redis-ha` or the uid is missing: the boot script did not start that process.
  */
 export function parseBootReport(text: string): BootReport | undefined {
@@ -123,7 +125,7 @@ export function parseBootReport(text: string): BootReport | undefined {
     ...(field.has("maxmemory") && { maxmemory: redisBytes(field.get("maxmemory") ?? "") }),
     ...(field.has("backlog") ? { backlog: numbers(field.get("backlog"))[0] } : {}),
     ...(field.get("aof-used") === "yes" && { isAofUsed: true }),
-    ...originOf(field.get("origin")),
+    ...originOf(field.get("origin"), field.get("content")),
     ...(field.has("stopped") && { stoppedAt: numbers(field.get("stopped"))[0] }),
     ...finalOf(field.get("final")),
     ...(field.get("repaired") === "yes" && { repaired: true }),
@@ -134,11 +136,11 @@ export function parseBootReport(text: string): BootReport | undefined {
 
 const MAX_FOLDER_LENGTH = 128;
 
-function originOf(text = ""): Pick<BootReport, "origin"> {
+function originOf(text = "", content?: string): Pick<BootReport, "origin"> {
   const kind = ORIGINS.find((word) => text.startsWith(`${word}:`));
   if (kind === undefined) return {};
   const [placedAt, writtenAt] = numbers(text.slice(kind.length + 1));
-  return { origin: { kind, placedAt, writtenAt } };
+  return { origin: { kind, placedAt, writtenAt, ...(content && { content }) } };
 }
 
 function finalOf(text = ""): Pick<BootReport, "final"> {

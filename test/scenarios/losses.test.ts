@@ -181,6 +181,30 @@ describe("kept files are mentioned", () => {
     expect(notice !== undefined).toBe(isMentioned);
     expect(notice?.message ?? "").not.toContain("--keys");
   });
+
+  const STOPPED = "stopped=-60s boot=2s";
+  test.each([
+    ["only its volume has no note of the stop", "boot=2s", STOPPED, 5000, "restore the files that the pod keeps"],
+    ["and it still has other kept files", "boot=2s", STOPPED, -86_400_000, "could not be kept"],
+    ["all volumes have the note", STOPPED, STOPPED, 5000, undefined],
+    ["none has it, as after a power cut", "boot=2s", "boot=2s", 5000, undefined],
+    ["the others have run since that stop", "boot=2s", "stopped=-700s boot=-600s", 5000, undefined],
+  ])("after a stop: %s", (_, own, others, keptMs, advice) => {
+    const files = "rdb=-60s saved=-60s";
+    const redis = { a: `master 1000 ${files} ${others}`, b: `replica a 1000 ${files} ${own}`, c: "replica a 1000" };
+    const facts = expand({
+      ...CALM,
+      at: "10s",
+      redis,
+      pods: { a: "created=3600s volume=data-a", b: "created=3600s volume=data-b" },
+    });
+    facts.members[1].redis.keptFiles = { state: "kept", at: START + keptMs };
+    facts.masterService.history = [{ ...facts.masterService.record, volume: "data-a" }];
+    const { notices } = decide(facts, freshMemory(START));
+    const warning = notices.find(({ reason }) => reason === "SourcePassedOver");
+    expect(warning?.message).toEqual(advice && expect.stringContaining(advice));
+    expect(notices.some(({ reason }) => reason === "FilesKept")).toBe(advice !== undefined);
+  });
 });
 
 test.each([

@@ -117,6 +117,11 @@ two different backups make the group ask:
       service: *stopped
       plan: *asks
       because: [promote=a, promote=b]
+    - when: they have the same number of keys
+      redis:
+        a: replica none 1 keys=1000 replid=a rdb=-200s copied=-30s content=monday
+        b: replica none 1 keys=1000 replid=b rdb=-900s copied=-20s content=sunday
+      plan: *asks
     - when: a backup tool has copied both volumes of a running group
       redis:
         a: replica none 1 keys=1002 replid=a aof=-298s copied=-30s
@@ -226,8 +231,13 @@ the times of a copy do not choose between the volumes of a new release:
       service: {}
       plan: *asks
       because: [promote=a, promote=b]
-    - when: the numbers of keys are equal. A StatefulSet stops its first pod last
+    - when: only the numbers of keys are equal
       redis: { b: replica none 1 keys=101 replid=b aof=-20s copied=-20s }
+      plan: *asks
+    - when: the files are equal
+      redis:
+        a: replica none 1 keys=101 replid=a aof=-30s copied=-30s content=x
+        b: replica none 1 keys=101 replid=b aof=-20s copied=-20s content=x
       plan: [claim a]
     - when: the copy has the notes of the stop, which keep the times
       redis:

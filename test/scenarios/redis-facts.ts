@@ -4,7 +4,7 @@ import { usageOf } from "../../handlers/observe/servers/replies.ts";
 import { PLAYER } from "../../model/archive/archiver.ts";
 import type { OutsiderFact, PodFact, RedisFact, RedisUp, ReplicaSeen } from "../../model/facts.ts";
 import { PLACEHOLDER } from "../../model/names.ts";
-import { GUARD_STANDINGS } from "../../model/servers/guard.ts";
+import { GUARD_STANDINGS, GUARD_STATES } from "../../model/servers/guard.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import { MIB } from "../../model/text/amounts.ts";
 import { idOf } from "./archiver-facts.ts";
@@ -132,7 +132,7 @@ export function redisOf(
 function originOf(words: Words) {
   const kind = (["copied", "received", "saved"] as const).find((word) => words.text(word) !== undefined);
   const writtenAt = START + (words.time("rdb") ?? words.time("aof") ?? 0);
-  return kind && { origin: { kind, placedAt: START + (words.time(kind) ?? 0), writtenAt } };
+  return kind && { origin: { kind, placedAt: START + (words.time(kind) ?? 0), writtenAt, content: words.text("content") } };
 }
 
 /** `final=history-1:500`: the note of an orderly stop. */
@@ -165,10 +165,11 @@ function errorsOf(words: Words): Pick<RedisUp, "usage"> {
   return { usage: usageOf(info, (text) => Number(text ?? 0)) };
 }
 
-/** `standing=good`: the server has an armed guard that reports this standing. */
+/** `standing=good`: the server has a guard that reports this standing. It is armed, or in the state of `guard=unconnected`. */
 function guardOf(words: Words): Pick<RedisUp, "guard"> {
   const standing = GUARD_STANDINGS.find((known) => known === words.text("standing"));
-  return standing === undefined ? {} : { guard: { state: "armed", connected: 2, peers: 2, pauses: 0, standing } };
+  const state = GUARD_STATES.find((known) => known === words.text("guard")) ?? "armed";
+  return standing === undefined ? {} : { guard: { state, connected: 2, peers: 2, pauses: 0, standing } };
 }
 
 /** Returns the replicas that the master lists in INFO. Their acknowledgements are never delayed in a scenario. */

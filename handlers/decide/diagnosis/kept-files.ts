@@ -5,7 +5,7 @@ import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import { KEPT_FILES } from "../../../model/servers/kept-files.ts";
 import { listed } from "../../../model/text/short.ts";
-import { CAUSES, LOSSES } from "../../../model/timing.ts";
+import { CAUSES, LOSSES, RECOVERY } from "../../../model/timing.ts";
 import type { Policy } from "../policy.ts";
 
 const WHY_NOT_KEPT = {
@@ -13,6 +13,30 @@ const WHY_NOT_KEPT = {
     "the volume needs the room for a full sync and a save. To keep them next time, enlarge it to four times the size of the data",
   failed: "they could be neither linked nor copied. The log of its Redis container has the error",
 } as const;
+
+/**
+ * Whether this pod has started together with the others after a stop, and only its volume had no note of that stop. A reverted
+ * snapshot looks like that. So does the volume of a pod whose node was lost during the stop, and nothing tells them apart.
+ */
+function hasMissedStop(member: MemberFact, { members }: GroupFacts): boolean {
+  const report = lastAnswer(member)?.report;
+  if (report?.origin === undefined || report.origin.kind === "copied" || report.stoppedAt !== undefined) return false;
+  return members.some((other) => {
+    const { stoppedAt, bootedAt = 0 } = lastAnswer(other)?.report ?? {};
+    const isSameStart = Math.abs(bootedAt - report.bootedAt) < 2 * RECOVERY.podStartMs;
+    return stoppedAt !== undefined && stoppedAt < member.pod.createdAt + RECOVERY.sameStopMs && isSameStart;
+  });
+}
+
+function passedOver(place: string, isKept: boolean): Notice {
+  const next = isKept
+    ? "If you have reverted it to a snapshot, restore the files that the pod keeps (docs/recovery.md#kept-files)"
+    : "Its files could not be kept. To serve a snapshot, restore it as a new PVC (docs/recovery.md#restore-from-volume-snapshots)";
+  return {
+    reason: REASON.SourcePassedOver,
+    message: `the group has started with the data of its last stop, and ${place} had older files. ${next}`,
+  };
+}
 
 /** Whether the files that this pod has kept since `keptAt` can have a write that the group lacks. */
 function mayHaveMore(member: MemberFact, keptAt: number, { masterService }: GroupFacts): boolean {
@@ -36,8 +60,14 @@ export const keptFiles: Policy = ({ facts }) => {
   const notices: Notice[] = [];
   for (const member of facts.members) {
     const { state, at = 0 } = lastAnswer(member)?.keptFiles ?? {};
-    if (state === undefined || !mayHaveMore(member, at, facts)) continue;
+    if (state === undefined) continue;
     const place = `pod ${member.pod.name} (PVC ${member.pod.volume})`;
+    const bootedAt = lastAnswer(member)?.report?.bootedAt ?? 0;
+    const mayBeReverted = hasMissedStop(member, facts);
+    // Files that were kept before this start have not made way for these.
+    if (mayBeReverted && facts.wallTime - Math.max(at, bootedAt) < CAUSES.shownMs)
+      notices.push(passedOver(place, state === "kept" && at >= bootedAt));
+    if (!mayBeReverted && !mayHaveMore(member, at, facts)) continue;
     if (state === "kept") kept.push(`${place} until ${new Date(at + KEPT_FILES.keepMs).toISOString()}`);
     else if (facts.wallTime - at < CAUSES.shownMs)
       notices.push({

@@ -8,7 +8,7 @@ import { RECOVERY } from "../../../model/timing.ts";
 import { contentOf } from "../archive/content.ts";
 import { fileTime, hasTimesOfCopy, isEmptied } from "../data/files.ts";
 import { isLastMaster, unlessReplaced } from "../data/last-master.ts";
-import { includes, NO_OFFSET, positionOf, supersedes } from "../data/position.ts";
+import { compare, includes, NO_OFFSET, positionOf, supersedes } from "../data/position.ts";
 import { rankForRecovery } from "../data/rank.ts";
 import { knownPool, withoutOldClaims } from "./newest-claim.ts";
 
@@ -114,6 +114,12 @@ function isEmptiedByGuess(facts: GroupFacts, empty: RedisMember, other: RedisMem
   return wasStopped(facts) && hasUnknownHistory(facts, other) && (!isSavedThere || other.redis.offset <= NO_OFFSET);
 }
 
+/** Whether both have loaded copies of one file, or have every write of the same stop. Equal numbers of keys prove nothing. */
+function haveSameFiles({ redis: { report: one } }: RedisMember, { redis: { report: other } }: RedisMember): boolean {
+  if (one?.origin?.content !== undefined && one.origin.content === other?.origin?.content) return true;
+  return one?.final !== undefined && other?.final !== undefined && compare(one.final, other.final) === "same";
+}
+
 /** The servers between which a person must choose. */
 export interface Dispute {
   /** its keys were put back, or may have been */
@@ -137,7 +143,7 @@ export function disputeOf(facts: GroupFacts, chosen: RedisMember, isArchiveAhead
   // The newest of those is known from the master record, or from times that the copy has kept.
   const isNewestKnown = (record !== undefined && isLastMaster(chosen, record)) || !putBack.some(hasTimesOfCopy);
   const isSameBackup = (one: RedisMember): boolean =>
-    one.redis.keys === chosen.redis.keys ||
+    haveSameFiles(one, chosen) ||
     (own.length === 0 && isNewestKnown && Math.abs(writtenAt(one) - writtenAt(chosen)) < RECOVERY.sameOutageMs);
   const otherBackups = putBack.filter((one) => !isSameBackup(one) && contradicts(one, chosen));
   const rivals = [...otherBackups, ...(isOwnDisputed ? own.slice(0, 1) : [])];
