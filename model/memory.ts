@@ -54,6 +54,8 @@ export interface Memory extends CausesMemory, CopiesMemory {
   readonly lostFile?: "copied" | "unsure" | "ahead" | undefined;
   /** the replicas have priority 0, because the group waits for the lost master's restart */
   readonly awaitsRestart?: boolean;
+  /** the run IDs of the servers to which redis-ha has not given priority 0. If one of them has it, a client has set it */
+  readonly electable?: readonly string[] | undefined;
   readonly crashes?: Crashes | undefined;
   /** a master that was "unsure", and has taken no write since it got its role back with this run ID and `lastWrite.count` */
   readonly restart?:

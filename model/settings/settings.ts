@@ -43,6 +43,8 @@ export interface GroupSettings extends ArchiveSettings {
    */
   readonly minReplicasIsMinimum?: true;
   readonly minReplicasMaxLagS: number;
+  /** true: an annotation sets `minReplicasMaxLagS`, so redis-ha never raises it */
+  readonly hasOwnMaxLag?: true;
   readonly container?: string;
   readonly port: number;
   readonly auth: Auth;
@@ -142,6 +144,7 @@ export function parseSettings(
   const expose = readOrDefault(TABLE.expose);
   const downAfterMs = readOrDefault(TABLE.downAfter);
   const minReplicas = read(TABLE.minReplicasToWrite);
+  const maxLagS = read(TABLE.minReplicasMaxLag);
   const auth = readOrDefault(TABLE.auth);
   // No error with `none`: `rollout undo` and a file that is applied again can bring that value back.
   const isOptional = readOrDefault(TABLE.authOptional) === "true" && auth.kind !== "none";
@@ -157,7 +160,8 @@ export function parseSettings(
     ...optional("parallelSyncs", read(TABLE.parallelSyncs)),
     ...optional("minReplicasToWrite", minReplicas ?? (replicated ? MIN_REPLICAS_REPLICATED : undefined)),
     ...optional("minReplicasIsMinimum", replicated && minReplicas === undefined ? true : undefined),
-    minReplicasMaxLagS: read(TABLE.minReplicasMaxLag) ?? (replicated ? MAX_LAG_REPLICATED_S : maxLagDefaultS(downAfterMs)),
+    minReplicasMaxLagS: maxLagS ?? (replicated ? MAX_LAG_REPLICATED_S : maxLagDefaultS(downAfterMs)),
+    ...optional("hasOwnMaxLag", maxLagS === undefined ? undefined : (true as const)),
     ...optional("container", read(TABLE.container)),
     port: readOrDefault(TABLE.port),
     auth,

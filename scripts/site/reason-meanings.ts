@@ -111,7 +111,7 @@ export const MEANING: Readonly<Record<Reason, string>> = {
   AdoptionBlocked: "the adoption waits, and the plain Redis keeps serving",
   CarriedOver: "the new server got the old one's settings or users",
   NotCarriedOver: "the new server lacks a setting, module or user of the old one",
-  SettingRefused: "a replica refuses a setting of the master",
+  SettingRefused: "a replica refuses a setting of the master, or cannot keep its own",
   SentinelConfigured: "a sentinel was told the master or its settings",
   AnnouncedWithoutHello: "a sentinel refuses redis-ha's hello, so commands announced the master",
   SentinelSlotGiven: "a sentinel got its stable identity",

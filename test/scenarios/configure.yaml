@@ -304,3 +304,23 @@ a replica that does not answer redis-ha for a moment still counts while another 
       when: the master has lost the replica too, and would refuse writes
       redis: { b: refused followed=a }
       plan: [configure a min-replicas-to-write=0, configure c min-replicas-to-write=0]
+
+a priority of 0 that a client has set is undone with a Warning:
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000, b: replica a 1000, c: replica a 1000 }
+      sentinels: { a: a 7, b: a 7, c: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      redis: { b: replica a 1000 withdrawn }
+      plan: &restored [configure b replica-priority=100]
+      says: [SettingRefused]
+      because: [redis-ha.io/priority=0]
+    - { at: 2s, redis: { b: replica a 1000 }, plan: [] }
+    - { at: 3s, when: each server starts with 0, redis: { b: replica a 1000 withdrawn run=2 }, plan: *restored, says: [] }
+    - { at: 4s, redis: { b: replica a 1000 run=2 }, plan: [] }
+    - { at: 5s, when: its guard sets it, redis: { b: replica a 1000 withdrawn run=2 standing=cut-off }, plan: [] }
+    - { at: 6s, redis: { b: replica a 1000 withdrawn run=2 standing=good }, plan: *restored, says: [] }
+    - { at: 7s, when: the user follows the advice, redis: { b: replica a 1000 run=2 }, pods: { b: priority=0 }, plan: [] }
+    - { at: 8s, redis: { b: replica a 1000 withdrawn run=2 }, plan: [], says: [] }

@@ -92,9 +92,25 @@ the limit is not raised without a guard, or against the user's choice:
     - *blocked
     - { at: 13s, when: no guard, redis: { a: master 1000 lag=30 }, plan: *usual }
     - { at: 14s, redis: { a: master 1000 standing=good own-min=1 }, plan: [] }
-    - { at: 15s, redis: { a: master 1000 standing=good lag=2 }, settings: { minReplicasMaxLagS: 2 }, plan: [] }
-    - at: 16s
+    - at: 15s
       when: "`durability: replicated`"
       redis: { a: master 1000 standing=good }
-      settings: { minReplicasMaxLagS: 3, minReplicasToWrite: 1, minReplicasIsMinimum: true }
+      settings: { minReplicasToWrite: 1, minReplicasIsMinimum: true }
       plan: []
+
+an annotation fixes the limit, even at its default:
+  show: [configure-redis]
+  rounds:
+    - <<: *guarded
+      settings: { minReplicasMaxLagS: 3, hasOwnMaxLag: true }
+      plan: []
+
+the limit is not raised on the last report of a guard that its peers have lost:
+  show: [configure-redis]
+  rounds:
+    - *guarded
+    - at: 1s
+      when: a new replica's guard is not armed yet
+      redis: { a: master 1000 standing=good lag=30, b: replica a 1000 standing=good guard=starting }
+      plan: []
+    - { at: 2s, redis: { b: replica a 1000 standing=good guard=unconnected }, plan: *usual }

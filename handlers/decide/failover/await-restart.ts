@@ -108,6 +108,7 @@ function wait(context: Context, master: MemberFact): Step {
   return {
     ...waitingForFailover(REASON.WaitingForLastMaster, message),
     actions: priorityChanges({ ...context, memory: { ...memory, awaitsRestart: true } }),
+    memory: { electable: undefined },
   };
 }
 

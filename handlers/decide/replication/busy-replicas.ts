@@ -7,11 +7,17 @@
  */
 
 import type { GroupFacts } from "../../../model/facts.ts";
-import { addressOf, masterMayBeChanging, type RedisMember, sentinelsReaching, sentinelsThatRan } from "../../../model/members.ts";
+import {
+  addressOf,
+  masterMayBeChanging,
+  type RedisMember,
+  redisUp,
+  sentinelsReaching,
+  sentinelsThatRan,
+} from "../../../model/members.ts";
 import type { Memory } from "../../../model/memory.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
-import { maxLagDefaultS } from "../../../model/settings/settings.ts";
 import { LAG, SENTINELS } from "../../../model/timing.ts";
 import { MAX_LAG } from "../rules/hold.ts";
 import { minReplicasOf, reportedWithin } from "../rules/min-replicas.ts";
@@ -20,7 +26,7 @@ import { userDemandsReplicas } from "./replica-count.ts";
 
 /** The master's min-replicas-max-lag for this round; undefined: the configured one. */
 export function extendedMaxLagS(facts: GroupFacts, { confirmedSince }: Memory, master: RedisMember): number | undefined {
-  if (!mayExtend(master)) return undefined;
+  if (!mayExtend(master) || isGuardMissed(facts)) return undefined;
   if (isUndisputed(facts, master)) return LAG.blockedS;
   // Just after a stall, the master has not read the replicas' reports yet, and the sentinels have not got its answers.
   const hasJustAnswered = facts.at - (confirmedSince ?? facts.at) < SENTINELS.unansweredMs;
@@ -38,9 +44,12 @@ export const areReplicasSilent = (master: RedisMember): boolean =>
 function mayExtend(master: RedisMember): boolean {
   const { settings } = master.member.pod;
   const { guard } = master.redis;
-  const isChosenByUser = userDemandsReplicas(master) || settings.minReplicasMaxLagS !== maxLagDefaultS(settings.downAfterMs);
+  const isChosenByUser = userDemandsReplicas(master) || settings.hasOwnMaxLag === true;
   return !isChosenByUser && !isEnding(master.member) && guard?.state === "armed" && guard.standing === "good";
 }
+
+/** A guard that has ended or hangs leaves its last report behind. Its peers notice that by their connections. */
+const isGuardMissed = (facts: GroupFacts): boolean => redisUp(facts).some(({ redis }) => redis.guard?.state === "unconnected");
 
 function isUndisputed(facts: GroupFacts, { member }: RedisMember): boolean {
   const address = addressOf(member);
