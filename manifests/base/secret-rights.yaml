@@ -1,6 +1,7 @@
 # This role allows reading passwords and certificates. It is installed without a binding: the handlers bind it in each
 # namespace with a group. With `--only-named-secrets` the role has no rules (docs/design/security.md).
 # `auth: container` reads a redis.conf, and patches the copy of its password; handlers-policy.yaml allows no other patch.
+# An adoption asks when the ConfigMaps and Secrets of the plain Redis were last written.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -407,6 +407,22 @@ test.concurrent.for(PERSISTENT)("%s: a backup that is moved back with mv is a re
   await untilReported(first, "kept");
 });
 
+test.concurrent.for(PERSISTENT)("%s: only copies of one backup have the same checksum", async (files, context) => {
+  const { sandbox, first } = await pair(context, files);
+  const copy = async () => {
+    const pod = await sandbox.pod();
+    await cp(join(first.data, nameOf(files)), join(pod.data, nameOf(files)), { recursive: true });
+    await start(pod, files);
+    return (await report(pod))?.origin?.content;
+  };
+  await save(first);
+  const [monday, again] = [await copy(), await copy()];
+  await first.call("set", "shared", "2");
+  await save(first);
+  expect([monday, again]).toEqual([expect.stringMatching(/^[0-9a-f]{12}$/), monday]);
+  expect(await copy()).not.toBe(monday);
+});
+
 test.concurrent.for(PERSISTENT)("%s: the files of a stop are no restore, however they were moved", async (files, context) => {
   const { first, second } = await pair(context, files);
   await stop([first, second]);

@@ -70,6 +70,7 @@ describe("each annotation", () => {
     ["durability", "asynchronous", { minReplicasMaxLagS: 3 }],
     ["durability", "replicated", { minReplicasToWrite: 1, minReplicasMaxLagS: 1 }],
     ["minReplicasToWrite", "0", { minReplicasToWrite: 0 }],
+    ["minReplicasMaxLag", "3s", { minReplicasMaxLagS: 3, hasOwnMaxLag: true }],
     ["minReplicasMaxLag", "10", { minReplicasMaxLagS: 10 }],
     ["minReplicasMaxLag", "1m", { minReplicasMaxLagS: 60 }],
     ["container", "my-redis-1", { container: "my-redis-1" }],
