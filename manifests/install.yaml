@@ -1520,9 +1520,9 @@ spec:
     - expression: request.resource.resource != 'services' || oldObject != null || object.spec.type == 'ClusterIP' && 'redis-ha.io/cluster' in object.spec.?selector.orValue({})
       reason: Forbidden
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
-    - expression: request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel|ha-peers)$')
+    - expression: request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel|discover|ha-peers)$')
       reason: Forbidden
-      message: The handlers of redis-ha can create only the four Services of a group.
+      message: The handlers of redis-ha can create only the Services of a group.
     - expression: request.resource.resource != 'services' || variables.original == '' || oldObject != null && variables.changesOnlyPods && (variables.original == variables.oldOriginal || variables.recordsOldSelector)
       reason: Forbidden
       message: The handlers of redis-ha can record only the present selector of a Service, and can then change only its selector.

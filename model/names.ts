@@ -351,11 +351,20 @@ export const masterServiceName = (cluster: string): string => `${cluster}-master
 export const replicasServiceName = (cluster: string): string => `${cluster}-replicas`;
 /** The name of the Service by which clients reach a sentinel. */
 export const sentinelServiceName = (cluster: string): string => `${cluster}-sentinel`;
+/**
+ * Kubernetes gives each new pod variables such as NAME_PORT=tcp://… for each Service with a cluster IP, and many applications
+ * read REDIS_SENTINEL_PORT or the like as a number. So the sentinel Service of a group with such a name is headless.
+ */
+export const hasDiscoverService = (cluster: string): boolean => /redis|valkey/.test(cluster);
+/** The name of the Service that leads to the sentinels of such a group through a cluster IP. */
+export const discoverServiceName = (cluster: string): string => `${cluster}-discover`;
 /** The name of the headless Service that selects all pods with a sentinel, even before they are Ready. */
 export const peersServiceName = (cluster: string): string => `${cluster}-ha-peers`;
 /** The names of a group's Services besides the master Service. */
-export const otherServiceNames = (cluster: string): string[] =>
-  [replicasServiceName, sentinelServiceName, peersServiceName].map((nameOf) => nameOf(cluster));
+export const otherServiceNames = (cluster: string): string[] => [
+  ...[replicasServiceName, sentinelServiceName, peersServiceName].map((nameOf) => nameOf(cluster)),
+  ...(hasDiscoverService(cluster) ? [discoverServiceName(cluster)] : []),
+];
 /** The name of the Secret that holds the generated password. */
 export const secretName = (cluster: string): string => `${cluster}-redis-ha`;
 

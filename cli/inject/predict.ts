@@ -14,6 +14,7 @@ import type { InFiles } from "./in-files.ts";
 import { configurationIn, predictConfiguration } from "./predict-configuration.ts";
 import { NO_PASSWORD, predictPassword } from "./predict-password.ts";
 import { predictServices } from "./predict-services.ts";
+import { predictVariables } from "./predict-variables.ts";
 import type { Prediction } from "./prediction.ts";
 
 /** Returns undefined if the object gets no Redis pods of a group. */
@@ -49,6 +50,7 @@ export async function predict(
       workload: workloadNamed(namespace, { kind: String(admitted.kind), name }),
     }),
     ...predictServices({ namespace, workload: admitted, pod }, objects).filter(({ kind }) => assumesAdoption || kind === "warns"),
+    ...predictVariables(pod.settings, objects),
     { kind: "unchecked", text: unchecked },
   ];
 }

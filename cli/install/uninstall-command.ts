@@ -5,7 +5,7 @@ import { isNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { KubeObject, Pod } from "../../kube/types.ts";
-import { LABEL, OWN_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { LABEL, OWN_LABELS, otherServiceNames, SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { readStatus } from "../status/read.ts";
@@ -65,7 +65,7 @@ export function consequences(groups: readonly PrintedGroup[]): string[] {
 function ofStayingGroups(groups: readonly PrintedGroup[]): string[] {
   const objects = groups.map(
     ({ namespace, cluster, service, master }) =>
-      `  ${namespace}/${cluster}: Services ${service}, ${cluster}-replicas, ${cluster}-sentinel, ${cluster}-ha-peers, the Secrets of its password; Service ${service} → ${master ?? "none"}`,
+      `  ${namespace}/${cluster}: Services ${[service, ...otherServiceNames(cluster)].join(", ")}, the Secrets of its password; Service ${service} → ${master ?? "none"}`,
   );
   return [
     "These groups stay, and all their Redis servers and sentinels keep running:",

@@ -335,9 +335,9 @@ spec:
       message: A new Service of redis-ha must have the type ClusterIP and select pods of a group.
     # Restrict the names of new Services, so that an attacker cannot take the DNS name of another program.
     - expression: >-
-        request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel|ha-peers)$')
+        request.resource.resource != 'services' || oldObject != null || object.metadata.name.matches('-(master|replicas|sentinel|discover|ha-peers)$')
       reason: Forbidden
-      message: The handlers of redis-ha can create only the four Services of a group.
+      message: The handlers of redis-ha can create only the Services of a group.
     # The next three rules keep an attacker from exposing pods that are in no group, even through several updates. The
     # annotation original-selector can be set only to the Service's real selector. While a Service has that annotation,
     # its type cannot change.

@@ -400,7 +400,7 @@ test("a new Service of the handlers leads only to pods of groups, inside the clu
     );
   const specs = serviceSpecs("probe", 6379);
   for (const { spec, name } of Object.values(specs)) expect(await create(spec, { name })).toContain("created (server dry run)");
-  expect(await create(specs.master.spec, { name: "database" })).toContain("only the four Services of a group");
+  expect(await create(specs.master.spec, { name: "database" })).toContain("only the Services of a group");
   expect(await create({ ...specs.master.spec, loadBalancerIP: "192.0.2.1" })).toContain("or the loadBalancerIP");
   const forged = { name: "new-master", annotations: { [MARK.originalSelector]: '{"app":"database"}' } };
   expect(await create(specs.master.spec, forged)).toContain("can record only the present selector");

@@ -32,13 +32,15 @@ export function serviceRepairs(
 ): OwnedChange[] {
   const master = source.service(source.masterServiceName());
   const serving = pods.find(({ instance }) => instance === master?.spec?.selector?.[LABEL.instance]);
-  // Kubernetes cannot give a headless Service a cluster IP, so such a Service keeps its form.
+  // Kubernetes can neither add nor remove a cluster IP, so the Service keeps its form.
   const isHeadless = source.service(sentinelServiceName(settings.cluster))?.spec?.clusterIP === "None";
   // During a roll-out that changes the Redis port, use the port of the current master.
   const specs = serviceSpecs(settings.cluster, serving?.port ?? settings.port, isHeadless);
   const takenOver = master?.metadata?.annotations?.[MARK.originalSelector] !== undefined;
   return [
-    ...[specs.replicas, specs.sentinel, specs.peers].map((wanted) => repair(source.service(wanted.name), wanted, true)),
+    ...[specs.replicas, specs.sentinel, specs.discover, specs.peers].map(
+      (wanted) => wanted && repair(source.service(wanted.name), wanted, true),
+    ),
     takenOver ? undefined : repair(master, specs.master, false),
     ...follow(master, settings.cluster, source.formerMasterServices(), pods),
   ].filter((change) => change !== undefined);

@@ -3,7 +3,7 @@
 import { isUnavailable } from "../../../kube/error.ts";
 import type { Service } from "../../../kube/types.ts";
 import type { PodFact } from "../../../model/facts.ts";
-import { ANNOTATION, MARK } from "../../../model/names.ts";
+import { ANNOTATION, hasDiscoverService, MARK } from "../../../model/names.ts";
 import type { Notice } from "../../../model/plan.ts";
 import { REASON } from "../../../model/reasons.ts";
 import type { GroupSettings } from "../../../model/settings/settings.ts";
@@ -70,8 +70,8 @@ export class GroupServices {
   /** Creates missing Services and repairs changed ones. Call it only on the leader. */
   async ensure(pods: Pods, settings: GroupSettings): Promise<void> {
     const { source } = this.#options;
-    const isHeadless = pods.some((pod) => pod.needsHeadlessSentinels);
-    const { master, replicas, sentinel, peers } = serviceSpecs(settings.cluster, settings.port, isHeadless);
+    const isHeadless = hasDiscoverService(settings.cluster) || pods.some((pod) => pod.needsHeadlessSentinels);
+    const { master, replicas, sentinel, discover, peers } = serviceSpecs(settings.cluster, settings.port, isHeadless);
     const hasSecondName = (): boolean => isSecondName(master.name, settings, pods);
     const created = await this.#inTurn([
       async () => await this.#master(pods, await this.#existing.addTo(settings, pods)),
@@ -79,6 +79,7 @@ export class GroupServices {
       () => this.#other(replicas, "clients that read from replicas use this name"),
       () => this.#other(peers, "the pods find each other by this name"),
       () => this.#other(sentinel, "clients find the sentinels by this name"),
+      async () => discover && (await this.#other(discover, "clients find the sentinels by this name")),
     ]);
     if (created.length > 0) this.#notifier.report(REASON.ServiceCreated, `created Services ${created.join(", ")}`);
     this.#checkTakenOver(source.service(source.masterServiceName()), pods);

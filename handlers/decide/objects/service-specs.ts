@@ -1,6 +1,8 @@
-/** Builds the specs of the four Services that redis-ha creates for a group. Has no side effects. */
+/** Builds the specs of the Services that redis-ha creates for a group. Has no side effects. */
 
 import {
+  discoverServiceName,
+  hasDiscoverService,
   LABEL,
   masterServiceName,
   peersServiceName,
@@ -30,17 +32,19 @@ export interface ServiceSpec {
   };
 }
 
-type Specs = Record<"master" | "replicas" | "sentinel" | "peers", ServiceSpec>;
+type Specs = Record<"master" | "replicas" | "sentinel" | "peers", ServiceSpec> & { readonly discover?: ServiceSpec };
 
 /**
  * @param port the port of Redis
- * @param isHeadless whether the sentinel Service has the form of release 0.8.0, whose pods find their peers by it
+ * @param isHeadless the form of the sentinel Service. Pods of release 0.8.0 need a headless one, to find their peers
  */
-export function serviceSpecs(cluster: string, port: number, isHeadless = false): Specs {
+export function serviceSpecs(cluster: string, port: number, isHeadless = hasDiscoverService(cluster)): Specs {
   const redis: Port = { name: "redis", port, targetPort: port, protocol: "TCP" };
   const sentinel: Port = { name: "sentinel", port: SENTINEL_PORT, targetPort: SENTINEL_PORT, protocol: "TCP" };
   const selector = { [LABEL.cluster]: cluster, [LABEL.sentinel]: "true" };
   const peers: ServiceSpec["spec"] = { selector, ports: [sentinel], clusterIP: "None", publishNotReadyAddresses: true };
+  // Clients need a cluster IP. One that caches the address of a deleted pod misses the change of master (docs/design/switchover.md).
+  const forClients: ServiceSpec["spec"] = { selector: { ...selector, [LABEL.sentinelReady]: "true" }, ports: [sentinel] };
   return {
     master: {
       name: masterServiceName(cluster),
@@ -52,11 +56,8 @@ export function serviceSpecs(cluster: string, port: number, isHeadless = false):
       name: replicasServiceName(cluster),
       spec: { selector: { [LABEL.cluster]: cluster, [LABEL.role]: "replica" }, ports: [redis] },
     },
-    sentinel: {
-      name: sentinelServiceName(cluster),
-      // Clients need a cluster IP. One that caches the address of a deleted pod misses the change of master (docs/design/switchover.md).
-      spec: isHeadless ? peers : { selector: { ...selector, [LABEL.sentinelReady]: "true" }, ports: [sentinel] },
-    },
+    sentinel: { name: sentinelServiceName(cluster), spec: isHeadless ? peers : forClients },
+    ...(hasDiscoverService(cluster) && { discover: { name: discoverServiceName(cluster), spec: forClients } }),
     peers: { name: peersServiceName(cluster), spec: peers },
   };
 }

@@ -21,7 +21,7 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get]
-  # The four Services of a group. A failover changes the selector of the master Service.
+  # The Services of a group. A failover changes the selector of the master Service.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, create, patch]

@@ -338,3 +338,10 @@ test("like kubectl, explain takes a folder", async () => {
 test("explain does not warn of a CPU limit of a whole core", async () => {
   expect((await run("explain", [manifest({}, { resources: { limits: { cpu: 1 } } })])).out).not.toContain("CPU limit");
 });
+
+test.each([
+  ["cache", "CACHE_MASTER_PORT, CACHE_REPLICAS_PORT, CACHE_SENTINEL_PORT with"],
+  ["my-redis", "MY_REDIS_MASTER_PORT, MY_REDIS_REPLICAS_PORT, MY_REDIS_DISCOVER_PORT with"],
+])("explain names the variables that the Services of the group %s set in other pods", async (name, variables) => {
+  expect((await run("explain", [GROUP.replaceAll("cache", name)])).out).toContain(`get the variables ${variables}`);
+});

@@ -12,6 +12,7 @@ import type { Rival } from "../../../handlers/observe/watch/rivals.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { selects } from "../../../kube/selector.ts";
 import type { Service } from "../../../kube/types.ts";
+import { CLUSTER_NAME_LENGTH } from "../../../model/settings/annotation-table.ts";
 import { parseSettings } from "../../../model/settings/settings.ts";
 import { silentLog } from "../../../report/log.ts";
 import type { Reporter } from "../../../report/report.ts";
@@ -39,16 +40,17 @@ const put = (name: string, { labels, annotations, ...spec }: Record<string, unkn
 const PLAIN = { selector: { app: "orders" }, ports: [{ port: 6379 }], type: "ClusterIP", clusterIP: "10.96.0.9" };
 
 /** Creates a group. The argument, if given, is the value of its pods' annotation `master-service`. */
-function group(masterService?: string) {
+function group(masterService?: string, cluster = GROUP.cluster) {
+  const id = { ...GROUP, cluster };
   const { settings } = parseSettings({
-    "redis-ha.io/cluster": "orders",
+    "redis-ha.io/cluster": cluster,
     ...(masterService === undefined ? {} : { "redis-ha.io/master-service": masterService }),
   });
   const service = (name: string): Service | undefined => {
     const found = stored(name);
-    return found !== undefined && isOwn(found, GROUP) ? found : undefined;
+    return found !== undefined && isOwn(found, id) ? found : undefined;
   };
-  const names = masterServiceNames(GROUP, settings);
+  const names = masterServiceNames(id, settings);
   const source = {
     leading: () => true,
     service,
@@ -65,7 +67,7 @@ function group(masterService?: string) {
     involved: () => [],
   };
   const reporter: Reporter = { report: ({ reason, message }) => void reports.push(`${reason}: ${message}`) };
-  const options = { kube: api.kube, group: GROUP, source, log: silentLog(), reporter } as unknown as GroupOptions;
+  const options = { kube: api.kube, group: id, source, log: silentLog(), reporter } as unknown as GroupOptions;
   const notifier = new GroupNotifier(options);
   const services = new GroupServices(options, notifier);
   const rounds = async (count: number, pods = PODS): Promise<void> => {
@@ -86,6 +88,29 @@ test("a new group gets its four Services", async () => {
   expect(forClients?.selector).toHaveProperty(["redis-ha.io/sentinel-ready"], "true");
   expect(forClients?.clusterIP).not.toBe("None");
   expect(forClients?.publishNotReadyAddresses).not.toBe(true);
+});
+
+const FOR_CLIENTS = { "redis-ha.io/sentinel-ready": "true" };
+
+test.for(["redis", "valkey", "sidekiq-redis", "redis-cache", "redis".padEnd(CLUSTER_NAME_LENGTH, "x")])(
+  "the group %s gives other pods no variable …_SENTINEL_PORT, and its clients another name with a cluster IP",
+  async (name) => {
+    await group(undefined, name).rounds(2);
+    expect(stored(`${name}-sentinel`)?.spec?.clusterIP).toBe("None");
+    const { metadata, spec } = stored(`${name}-discover`) ?? {};
+    expect(spec).toMatchObject({ selector: FOR_CLIENTS, ports: [{ port: 26379 }] });
+    expect(spec?.clusterIP).not.toBe("None");
+    expect(metadata?.name?.length).toBeLessThanOrEqual(63);
+  },
+);
+
+test("such a group keeps a sentinel Service that has a cluster IP, because clients may use it", async () => {
+  const labels = { "redis-ha.io/cluster": "redis" };
+  put("redis-sentinel", { ...PLAIN, labels });
+  await group(undefined, "redis").rounds(2);
+  await vi.waitFor(() => expect(stored("redis-sentinel")?.spec?.selector).toMatchObject(FOR_CLIENTS));
+  expect(stored("redis-sentinel")?.spec?.clusterIP).toBe(PLAIN.clusterIP);
+  expect(stored("redis-discover")?.spec?.selector).toMatchObject(FOR_CLIENTS);
 });
 
 test("the sentinel Service is headless for pods that find their peers by it, and stays so after they have gone", async () => {
