@@ -178,6 +178,7 @@ export class Loops {
       pods: () => this.watches.indexes.podsOf(key),
       nodes: () => this.watches.nodes.all(),
       master: () => source.masterService(source.masterServiceName())?.record,
+      scaled: () => source.masterService(source.masterServiceName())?.moves?.scaled,
       say: (reason, message) => reporter.report({ ...group, reason, message, involved: source.involved().slice(0, 1) }),
     });
     const loop = new Group({

@@ -478,6 +478,8 @@ export interface PoolFact {
   readonly hasPlainPod: boolean;
   /** if no pod has the original: the nodes on which a new pod could mount it, or "anywhere" */
   readonly idle?: readonly string[] | "anywhere" | undefined;
+  /** a pod has lately failed to start on the original, so the next one would get a sibling */
+  readonly isAvoided?: boolean;
   /** the original, if it was deleted and created again, and has not followed a master since */
   readonly replaced?: ClaimFact;
 }

@@ -9,13 +9,15 @@ import type { LossMemory } from "./servers/loss-memory.ts";
 import type { CausesMemory } from "./status/causes.ts";
 import type { PasswordMemory } from "./users/passwords.ts";
 import type { Users } from "./users/separate-users.ts";
-import type { SpreadMemory, Survival } from "./workloads/survival.ts";
+import type { Move, SpreadMemory, Survival } from "./workloads/survival.ts";
 import type { PlannedWrites } from "./workloads/workloads.ts";
 
 export interface Memory extends CausesMemory, CopiesMemory {
   /** the answer of the last round; absent without a confirmed master */
   readonly survival?: Survival | undefined;
   readonly spread?: SpreadMemory | undefined;
+  /** the moves to the PVC in the manifest that the loop must check; the same array until its content changes */
+  readonly returnMoves?: readonly Move[] | undefined;
   readonly offsets?: RecentOffsets;
   readonly losses?: LossMemory;
   /** the last confirmed master */

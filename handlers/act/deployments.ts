@@ -1,10 +1,12 @@
 /** Writes to a group's Deployments. Each write names the version on which its policy has decided, and fails for a newer one. */
 import { PATH } from "../../kube/paths.ts";
 import { ADVICE } from "../../model/advice/catalogue.ts";
+import { ifRead } from "../../model/lookup.ts";
 import type { ScaleForMoveAction } from "../../model/plan.ts";
 import { REASON } from "../../model/reasons.ts";
 import type { GrowAction, RenewDeadlineAction } from "../../model/workloads/workloads.ts";
 import { findWorkload } from "../observe/lookups/workloads.ts";
+import { recordSecondPod } from "./claims/claims.ts";
 import { type ActContext, type ActResult, DONE } from "./context.ts";
 import { recordMoves } from "./evict.ts";
 import { patched } from "./marks.ts";
@@ -28,7 +30,9 @@ export async function scaleForMove(context: ActContext, action: ScaleForMoveActi
   const recorded = replicas === 2 ? await recordMoves(context, action) : DONE;
   if (recorded.outcome !== "done") return recorded;
   const { kube, group } = context;
+  const original = ifRead(context.facts.pool)?.original;
   const scale = async (): Promise<void> => {
+    if (replicas === 2 && original !== undefined) await recordSecondPod(kube, group.namespace, original, name);
     const stored = await findWorkload(kube, group.namespace, { kind: "Deployment", name });
     // Any other number is somebody's own scaling, which stays.
     if (stored?.replicas !== (replicas === 2 ? 1 : 2)) return;

@@ -3,6 +3,7 @@
 import type { Kube } from "../../kube/client.ts";
 import type { ObjectRef, Service } from "../../kube/types.ts";
 import type { ClaimFact, GroupFacts, GroupId, PodFact, ServiceFact } from "../../model/facts.ts";
+import type { Memory } from "../../model/memory.ts";
 import type { Notice, Plan } from "../../model/plan.ts";
 import type { GroupSettings } from "../../model/settings/settings.ts";
 import type { FailedCreate } from "../../model/status/causes.ts";
@@ -10,7 +11,7 @@ import type { FailedWrite } from "../../model/status/failed-writes.ts";
 import type { Timeline } from "../../model/status/timeline.ts";
 import type { WorkloadsWant } from "../../model/status/writes.ts";
 import type { ArgoCd } from "../../model/workloads/argo-cd.ts";
-import type { PlacementFacts, SpreadMemory } from "../../model/workloads/survival.ts";
+import type { PlacementFacts } from "../../model/workloads/survival.ts";
 import type { Logger } from "../../report/log.ts";
 import type { Metrics } from "../../report/metrics.ts";
 import type { Reporter } from "../../report/report.ts";
@@ -100,7 +101,7 @@ export interface GroupOptions {
   readonly workloadsWant?: () => WorkloadsWant | undefined;
   readonly argoCd?: ArgoCd;
   /** absent: the places of the pods are not judged */
-  readonly placement?: { of(namespace: string, memory: SpreadMemory | undefined): PlacementFacts } | undefined;
+  readonly placement?: { of(namespace: string, memory: Memory): PlacementFacts } | undefined;
   /** limits the CPU time that the group's namespace may use; default: the group shares no budget with other groups */
   readonly cpu?: CpuBudget;
   /** limits the background writes and the reports of the group's namespace; default: no limit */

@@ -124,6 +124,10 @@ export const SPREAD = {
   returnMs: 10_000,
   /** How long a second pod may take to start on that PVC. A cloud needs minutes for a new node, or to detach a disk. */
   startMs: 300_000,
+  /** How long a pod on that PVC may find no node, or wait for the disk, before it gets a sibling. A cloud needs a minute to move a disk. */
+  giveUpMs: { node: 20_000, disk: 90_000 },
+  /** How long new pods then prefer siblings. It equals the first back-off, so that the next move finds the PVC on offer. */
+  avoidMs: 600_000,
   /** A roll-out, or a pod that does not work, delays the warning for this long after the last change. */
   stuckMs: 600_000,
   /** How often the room on other nodes and the places of redis-ha's own pods are read. */

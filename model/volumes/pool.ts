@@ -22,6 +22,11 @@ export interface PoolRecord {
   readonly zoneLostAt?: Readonly<Record<string, number>>;
   /** the claims that lead to the folder of another claim, so that deleting their volume may delete that folder */
   readonly sharingFolder?: readonly string[];
+  /** when a pod was last granted the original, and when one could not start on it, in ms since 1970 */
+  readonly grantedAt?: number | undefined;
+  readonly failedAt?: number | undefined;
+  /** a copy of `MoveRecord.scaled` for the webhook, which keeps that Deployment's second pod */
+  readonly scaled?: string | undefined;
   /** the name of the Deployment, and its settings as `KEY=VALUE …`, for webhook/outdated-volume.ts */
   readonly deployment?: string | undefined;
   readonly annotations?: string | undefined;
@@ -97,6 +102,9 @@ export function poolOf(original: string, all: readonly PersistentVolumeClaim[]):
     attached: entriesOf(stored.attached, claims, ATTACHMENT),
     zoneLostAt: entriesOf(stored.zoneLostAt, claims, v.number()),
     sharingFolder: existing(stored.sharingFolder),
+    grantedAt: read(v.number(), stored.grantedAt),
+    failedAt: read(v.number(), stored.failedAt),
+    scaled: read(v.string(), stored.scaled),
     deployment: read(v.string(), stored.deployment),
     annotations: read(v.string(), stored.annotations),
   };
@@ -116,7 +124,7 @@ function areAllRestored(storedUids: unknown, claims: Pool["claims"]): boolean {
 
 export const poolRecordText = (
   { original, claims, record }: Pool,
-  { current, used, offer, attached, zoneLostAt, sharingFolder, deployment, annotations }: PoolRecord,
+  { current, used, offer, attached, zoneLostAt, sharingFolder, grantedAt, failedAt, scaled, deployment, annotations }: PoolRecord,
 ): string =>
   JSON.stringify({
     current,
@@ -125,6 +133,9 @@ export const poolRecordText = (
     attached,
     zoneLostAt,
     sharingFolder,
+    grantedAt,
+    failedAt,
+    scaled,
     uid: claims.get(original)?.metadata?.uid,
     siblingUids: byClaim(siblingsOf({ claims }), (name) => claims.get(name)?.metadata?.uid),
     replaced: current.includes(original) ? undefined : record.replaced,

@@ -71,6 +71,10 @@ export interface Move {
   readonly pod: string;
   readonly uid: string;
   readonly to: readonly string[];
+  /** the PVC that the new pod does without, because it gets the one in the manifest. `to` has only nodes that can mount that */
+  readonly leavesClaim?: string | undefined;
+  /** the pod stays until the new one has the data */
+  readonly isSecondPod?: boolean;
 }
 
 /** A pod that can be evicted and a node that has room for it, or else why there is none, and what helps. */
@@ -91,6 +95,8 @@ export interface PlacementFacts {
   readonly own?: { readonly namespace: string; readonly handlers: OwnPods; readonly webhook: OwnPods } | undefined;
   /** the answer to `SpreadMemory.asked`; absent: not read yet */
   readonly check?: MoveCheck | undefined;
+  /** the same for `Memory.returnMoves` */
+  readonly returnCheck?: MoveCheck | undefined;
 }
 
 /** The evictions of a group (MARK.moves). They are stored, so that a new leader keeps the back-off. */

@@ -13,9 +13,17 @@ const SCALED = { ...TRIED, scaled: "cache" };
 const ON_ORIGINAL = { pods: { b: "volume=data gate in-sync ready" }, pool: { idle: undefined, current: ["data-a", "data"] } };
 
 /** The pods are unchanged since the start. Each has a sibling and a node with its own name. */
-function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, rebalance = true, record = {} }) {
+function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deployment = {}, record = {}, ...cluster }) {
+  const { rebalance = true, spread = "prefer", full = [], zones = {}, seesNodes = true } = cluster;
+  const node = (name) => ({ name, zone: zones[name], labels: {}, taints: [], cordoned: false, ready: true, unreachable: false });
+  const nodes = seesNodes ? new Map(["a", "b", "c", "d"].map((name) => [name, node(name)])) : undefined;
+  /** A stand-in for the lookup, which test/unit/handlers/check-moves.test.ts tests. */
+  const checkOf = (asked) => {
+    const [fitting] = asked.flatMap(({ uid, to }) => to.filter((name) => !full.includes(name)).map((to) => ({ uid, to })));
+    return fitting ?? { obstacle: "make room" };
+  };
   const each = (line) => Object.fromEntries(Object.keys(redis).map((pod) => [pod, line(pod)]));
-  const factsAt = (time) => {
+  const factsAt = (time, asked) => {
     const facts = expand({
       at: time,
       redis,
@@ -27,13 +35,18 @@ function planAfter({ at = "10s", redis = ONE, pods = {}, pool = {}, moves, deplo
     const workload = { kind: "deployment", name: "cache" };
     return {
       ...facts,
-      members: facts.members.map((member) => ({ ...member, pod: { ...member.pod, node: member.pod.name, workload } })),
+      nodes,
+      members: facts.members.map(({ pod, ...member }) => ({
+        ...member,
+        pod: { ...pod, node: pod.name, workload, settings: { ...pod.settings, spread } },
+      })),
       masterService: { ...facts.masterService, moves, record: { ...facts.masterService.record, ...record } },
-      placement: { rebalance },
+      placement: { rebalance, returnCheck: asked && checkOf(asked) },
       singlePodDeployments: [{ name: "cache", replicas: 1, isRollingOut: false, ...deployment }],
     };
   };
-  const { actions, notices } = decide(factsAt(at), decide(factsAt("0s"), freshMemory(START)).memory);
+  const { memory } = decide(factsAt(at), decide(factsAt("0s"), freshMemory(START)).memory);
+  const { actions, notices } = decide(factsAt(at, memory.returnMoves), memory);
   const words = {
     evict: ({ pod }) => pod.name,
     "scale-for-move": ({ replicas }) => replicas,
@@ -91,6 +104,25 @@ test.for([
   ["even if it is the master", { redis: THREE, pool: { idle: ["a"] } }, "evict a, ReturningToClaim"],
   ["none while a pod does not work", { redis: { ...THREE, c: "refused" } }, ""],
   ["none with --no-rebalance", { redis: THREE, rebalance: false }, "ClaimOutdated"],
+  ["nor with spread: none", { redis: THREE, spread: "none" }, "ClaimOutdated"],
+  ["with --no-rebalance, the only pod stays too", { rebalance: false }, "ClaimOutdated"],
+  ["as it does with spread: none", { spread: "none" }, "ClaimOutdated"],
+  ["none if the PVC's node is full", { redis: THREE, pool: { idle: ["d"] }, full: ["d"] }, "ClaimOutdated"],
+  ["but if it has room", { redis: THREE, pool: { idle: ["d"] } }, "evict b, ReturningToClaim"],
+  ["no second pod if that node is full", { pool: { idle: ["d"] }, full: ["d"] }, "ClaimOutdated"],
+  ["none if the handlers cannot see the nodes", { redis: THREE, seesNodes: false }, "ClaimOutdated"],
+  ["a second pod takes nothing away then", { seesNodes: false }, "scale-for-move 2, ReturningToClaim"],
+  [
+    "the pod of the PVC's zone makes way, so that each zone keeps one",
+    { redis: THREE, pool: { idle: ["d"] }, zones: { a: "1", b: "2", c: "3", d: "3" } },
+    "evict c, ReturningToClaim",
+  ],
+  ["none after a pod could not start on the PVC", { redis: THREE, pool: { isAvoided: true } }, "ClaimOutdated"],
+  [
+    "a second pod that could not start there is taken back at once",
+    { redis: { ...ONE, b: "-" }, moves: SCALED, pool: { isAvoided: true } },
+    "scale-for-move 1",
+  ],
   ["none if no node can mount the PVC", { redis: THREE, pool: { idle: [] } }, "ClaimOutdated"],
   [
     "a PVC that the user has replaced is not overwritten",

@@ -108,6 +108,13 @@ export const REPLICA_ROWS: readonly ReplicaRow[] = [
     }),
   },
   {
+    name: "a Deployment of one pod that has a second one for the move to its PVC",
+    when: ({ workload, wanted, oldReplicas, pool }) => wanted === 1 && oldReplicas === 2 && pool?.record.scaled === workload.name,
+    result: "2, and 1 afterwards",
+    reason: "a GitOps tool would end the second pod before it has the data",
+    choose: () => ({ replicas: 2, target: 2, warnings: [] }),
+  },
+  {
     name: `\`replicas: 1\` with \`${ANNOTATION.replicas}\`, a change of that annotation, or postponed growth`,
     when: ({ workload, wanted }) => wanted !== workload.replicas,
     result: "that number",

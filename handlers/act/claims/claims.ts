@@ -40,6 +40,12 @@ export async function recordReturn(kube: Kube, namespace: string, original: stri
   });
 }
 
+/** Tells the webhook of the second pod before it exists, because a GitOps tool can reset `replicas` at once. The keeper ends the entry. */
+export async function recordSecondPod(kube: Kube, namespace: string, original: string, deployment: string): Promise<void> {
+  const pool = await readPool(kube, namespace, original);
+  await writeRecord(kube, namespace, pool, { ...pool.record, scaled: deployment });
+}
+
 /** The siblings that are smaller than `wanted`. Kubernetes enlarges only a bound claim. */
 export function tooSmall(pool: Pool, wanted: string | undefined): string[] {
   const size = (name: string): number => thousandths(sizeOfClaim(pool.claims.get(name)));

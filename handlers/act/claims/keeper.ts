@@ -11,10 +11,11 @@ import { REASON } from "../../../model/reasons.ts";
 import { messageOf } from "../../../model/text/error.ts";
 import { short } from "../../../model/text/short.ts";
 import { ZONE_WAIT_MS } from "../../../model/timing.ts";
-import { MAX_CLAIMS, siblingsOf } from "../../../model/volumes/pool.ts";
+import { isSibling, MAX_CLAIMS, siblingsOf } from "../../../model/volumes/pool.ts";
 import type { Nodes } from "../../../model/workloads/nodes.ts";
 import { type Allocation, allocate } from "../../decide/claims/allocate.ts";
 import { isOriginalIdle, nodesForIdleOriginal } from "../../decide/claims/choose.ts";
+import { avoidedSince, stalledOnOriginal } from "../../decide/claims/failed-start.ts";
 import { awaitedInLostZone } from "../../decide/claims/lost-nodes.ts";
 import { noClaimMessage, poolObstacleOf } from "../../decide/claims/obstacles.ts";
 import { currentClaims, type PoolPod, type PoolState, poolPodOf } from "../../decide/claims/state.ts";
@@ -28,6 +29,8 @@ export interface KeeperOptions extends SiblingContext {
   readonly original: string;
   readonly leading: () => boolean;
   readonly master: () => MasterRecord | undefined;
+  /** the Deployment that has a second pod for a move to the original */
+  readonly scaled: () => string | undefined;
   readonly nodes: () => Nodes | undefined;
 }
 
@@ -40,6 +43,7 @@ const WAITS_FOR_ZONE = `, but no node is left in its zone. The pod waits up to $
 const isServed = (master: MasterRecord | undefined, pods: readonly Pod[]): boolean =>
   pods.some(({ metadata }) => metadata?.uid === master?.uid && metadata?.deletionTimestamp === undefined);
 const isUnplaced = ({ node, phase }: PoolPod): boolean => node === undefined || phase === "waiting";
+const mayNeedClaim = (pod: PoolPod): boolean => isUnplaced(pod) || (pod.stall !== undefined && !isSibling(pod.claim));
 
 export class PoolKeeper {
   readonly #options: KeeperOptions;
@@ -63,16 +67,19 @@ export class PoolKeeper {
       const hasPlainPod = state.poolPods.some(({ kind }) => kind === "plain");
       const current = currentClaims(state);
       const replaced = state.pool.record.replaced && !current.includes(original) ? state.pool.claims.get(original) : undefined;
+      const isAvoided = avoidedSince(state) !== undefined;
       this.fact = {
         original,
         siblings: siblingsOf(state.pool),
         current,
         hasPlainPod,
         idle: nodesForIdleOriginal(state),
+        isAvoided,
         ...(replaced && { replaced: claimFact(replaced) }),
       };
       const outcome = leading() ? await this.#act(state, member, watched) : "calm";
-      const isUnsettled = !isServed(state.master, watched) || state.poolPods.some(({ phase }) => phase === "waiting");
+      const mayFail = !isAvoided && stalledOnOriginal(state) !== undefined;
+      const isUnsettled = mayFail || !isServed(state.master, watched) || state.poolPods.some(({ phase }) => phase === "waiting");
       return outcome === "calm" && isUnsettled ? "waiting" : outcome;
     } catch (error) {
       if (isConflict(error) || isNotFound(error)) return "again";
@@ -101,14 +108,14 @@ export class PoolKeeper {
       now: Date.now(),
       spreads: false,
     };
-    if (isServed(master, watched) && !known.some(isUnplaced) && !isOriginalIdle(calm)) return calm;
+    if (isServed(master, watched) && !known.some(mayNeedClaim) && !isOriginalIdle(calm)) return calm;
     // The watch may be late, and has no plain pods. All pages of a list are from one moment.
     const poolPods: PoolPod[] = [];
     let waiting = member;
     const visit = (pod: Pod): void => {
       const poolPod = asPoolPod(pod);
       if (poolPod !== undefined) poolPods.push(poolPod);
-      if (poolPod?.kind === "member" && isUnplaced(poolPod)) waiting = pod;
+      if (poolPod?.kind === "member" && mayNeedClaim(poolPod)) waiting = pod;
     };
     for await (const _ of pagesOf(kube, PATH.pods(group.namespace), PAGE, {}, visit));
     const allowed = [...(nodes?.values() ?? [])].filter((node) => {
@@ -130,7 +137,8 @@ export class PoolKeeper {
       poolObstacleOf(state) ?? (name && (await createSibling(this.#options, state.pool, name, settings, state.pool.record)));
     if (name !== undefined && obstacle === undefined) return "again";
     const allocation = allocate(state, false);
-    await writeRecord(kube, group.namespace, state.pool, { ...allocation.record, ...workloadOf(member, watched) });
+    const record = { ...allocation.record, ...workloadOf(member, watched), scaled: this.#options.scaled() };
+    await writeRecord(kube, group.namespace, state.pool, record);
     await this.#assign(allocation, awaitedInLostZone(state));
     if (allocation.evict.length > 0) return "again";
     if (allocation.lacking > 0)

@@ -8,6 +8,7 @@
 import { MAX_CLAIMS, type PoolRecord, siblingName } from "../../../model/volumes/pool.ts";
 import { nodeLossOf } from "../../../model/workloads/nodes.ts";
 import { chooseClaims, isReachable } from "./choose.ts";
+import { avoidedSince, failedOnOriginal } from "./failed-start.ts";
 import { attachments, awaitedInLostZone, lostZones, stillAttached } from "./lost-nodes.ts";
 import { currentClaims, type PoolPod, type PoolState } from "./state.ts";
 import { folderConflicts } from "./volumes.ts";
@@ -71,6 +72,8 @@ export function allocate(state: PoolState, mayCreate: boolean): Allocation {
     offer: offer ?? untakenOffer,
     attached: attachments(state),
     zoneLostAt: lostZones(state),
+    grantedAt: grant.some(({ claim }) => claim === pool.original) ? state.now : pool.record.grantedAt,
+    failedAt: avoidedSince(state),
     sharingFolder:
       state.volumes === undefined
         ? (pool.record.sharingFolder ?? [])
@@ -90,7 +93,8 @@ const isFolderKnown = ({ volumes, pool }: PoolState, claim: string): boolean =>
 function demandOf(state: PoolState, newestClaim: string | undefined, awaited: readonly string[]): Demand {
   const servers = state.poolPods.filter(({ kind }) => kind !== "foreign");
   const members = servers.filter(({ kind }) => kind === "member");
-  const withoutClaim = members.filter((pod) => pod.phase === "waiting" || isStuck(state, pod, awaited));
+  const failed = failedOnOriginal(state);
+  const withoutClaim = members.filter((pod) => pod.phase === "waiting" || pod === failed || isStuck(state, pod, awaited));
   // If no pod will come for the newest data, one pod that has not joined the group yet must make way.
   const mustMakeWay = withoutClaim.length === 0 && isLeftBehind(state, servers, newestClaim);
   const waiting = mustMakeWay ? members.filter(({ phase }) => phase === "granted").slice(0, 1) : withoutClaim;
@@ -124,9 +128,10 @@ function freeClaims(state: PoolState, settled: readonly PoolPod[]): string[] {
 
 /**
  * The names of the siblings that may be created. A pool gets one claim for each pod, and a spare one for a drain or a
- * roll-out. Claims on lost nodes do not count, because they may never come back.
+ * roll-out. Claims on lost nodes do not count, because they may never come back, and neither does an original that is avoided.
  */
-function newSiblings({ pool, reach }: PoolState, servers: readonly PoolPod[], attached: readonly string[]): string[] {
+function newSiblings(state: PoolState, servers: readonly PoolPod[], attached: readonly string[]): string[] {
+  const { pool, reach } = state;
   const living = servers.filter(({ phase }) => phase === "waiting" || phase === "granted");
   // During a roll-out, the additional pod is the one that uses the spare claim.
   const isRollingOut = new Set(living.map(({ owner }) => owner)).size > 1;
@@ -134,7 +139,10 @@ function newSiblings({ pool, reach }: PoolState, servers: readonly PoolPod[], at
 
   const hasLostPod = (claim: string): boolean => servers.some((pod) => pod.claim === claim && pod.phase === "lost");
   const isOnLostNodes = (claim: string): boolean => attached.includes(claim) || reach.get(claim)?.every(nodeLossOf) === true;
-  const usableCount = [...pool.claims.keys()].filter((claim) => !hasLostPod(claim) && !isOnLostNodes(claim)).length;
+  const isAvoided = (claim: string): boolean => claim === pool.original && avoidedSince(state) !== undefined;
+  const usableCount = [...pool.claims.keys()].filter(
+    (claim) => !hasLostPod(claim) && !isOnLostNodes(claim) && !isAvoided(claim),
+  ).length;
 
   // A pod may still name a claim that was deleted. It would start on a new claim of that name without another grant.
   const isGranted = (name: string): boolean => servers.some(({ claim, phase }) => claim === name && phase !== "waiting");

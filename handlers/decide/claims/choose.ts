@@ -3,6 +3,7 @@
 import type { PoolFact } from "../../../model/facts.ts";
 import { MAX_CLAIMS } from "../../../model/volumes/pool.ts";
 import type { NodeFact } from "../../../model/workloads/nodes.ts";
+import { avoidedSince } from "./failed-start.ts";
 import { hasMaster, type PoolPod, type PoolState } from "./state.ts";
 
 export interface ClaimRequest {
@@ -46,6 +47,10 @@ const perhapsRestored: Criterion = (claim, { state }) => {
   return !hasMaster(state) && mayBeRestored && claim === state.pool.original ? 0 : 1;
 };
 
+/** A group must not lack a pod for the sake of the original. */
+const startable: Criterion = (claim, { state }) =>
+  claim === state.pool.original && hasMaster(state) && avoidedSince(state) !== undefined ? 1 : 0;
+
 /** People back the original up by its name. One that they have replaced may have their data, which a full sync would overwrite. */
 const original: Criterion = (claim, { state }) =>
   hasMaster(state) && claim === state.pool.original && isReachable(state, claim) && !state.pool.record.replaced ? 0 : 1;
@@ -73,6 +78,7 @@ const CRITERIA: readonly Criterion[] = [
   detached,
   perhapsRestored,
   currentDataInOutage,
+  startable,
   original,
   alreadyScheduled,
   leastCrowded,

@@ -31,6 +31,8 @@ export interface PoolPod {
   /** it has run beside a master */
   readonly hasRole: boolean;
   readonly isInSync: boolean;
+  /** why it does not start: no node takes it, its volumes are not mounted, or a container crashes again and again */
+  readonly stall: "node" | "disk" | "crash" | undefined;
 }
 
 /** A folder of a file server or of a node. A whole disk is the folder `/` of that disk. */
@@ -105,7 +107,21 @@ export function poolPodOf(pod: Pod, original: string, member: Pod, nodes: Nodes 
     isPlaceholder: isPlaceholder(pod),
     hasRole,
     isInSync,
+    stall: hasRole ? undefined : stallOf(pod),
   };
+}
+
+/** The kubelet needs about 30 s for these, which outlasts a passing cause. */
+const RESTARTS = 3;
+
+function stallOf({ status }: Pod): PoolPod["stall"] {
+  const lacks = (name: string): boolean =>
+    status?.conditions?.some(({ type, status }) => type === name && status === "False") === true;
+  if (status?.phase === "Pending" && lacks("PodScheduled")) return "node";
+  if (status?.phase === "Pending" && lacks("PodReadyToStartContainers")) return "disk";
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const crashes = containers.some(({ restartCount = 0, state }) => restartCount >= RESTARTS && state?.running === undefined);
+  return crashes ? "crash" : undefined;
 }
 
 export const hasMaster = ({ poolPods, master }: Pick<PoolState, "poolPods" | "master">): boolean =>

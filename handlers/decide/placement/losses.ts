@@ -47,7 +47,7 @@ export interface Loss {
 }
 
 /** The search for moves takes cubic time, and a tenant chooses the number of pods. */
-const MAX_PODS = 32;
+export const MAX_PODS = 32;
 /** No gain for the zones outweighs a loss for the nodes. */
 const NODE_WEIGHT = 1000;
 
@@ -60,7 +60,7 @@ export const workersOf = readOnce((nodes: Nodes): Readonly<Record<"node" | "zone
   return { node: new Set(workers.map(({ name }) => name)), zone: new Set(workers.flatMap(({ zone }) => zone ?? [])) };
 });
 
-const isOpen = ({ ready, cordoned, taints }: NodeFact): boolean =>
+export const isOpen = ({ ready, cordoned, taints }: NodeFact): boolean =>
   ready && !cordoned && !taints.some(({ key }) => LEAVING.test(key));
 
 export function layoutOf(facts: GroupFacts, master: MemberFact): Layout {
@@ -122,6 +122,12 @@ export function shortfall(layout: Layout): number {
   return sum("node") * NODE_WEIGHT + sum("zone");
 }
 
+/** The shortfall with one pod on another node. A node without a zone label may be in the same zone. */
+export function shortfallAfter(layout: Layout, moved: Placed, to: NodeFact | undefined): number {
+  const there = { ...moved, node: to?.name, zone: to?.zone ?? moved.zone };
+  return shortfall({ ...layout, pods: layout.pods.map((one) => (one === moved ? there : one)) });
+}
+
 /** The moves of one pod that lower the shortfall, the best first. The master never moves. */
 export function helpfulMoves(layout: Layout, nodes: Nodes): Move[] {
   const now = shortfall(layout);
@@ -129,15 +135,10 @@ export function helpfulMoves(layout: Layout, nodes: Nodes): Move[] {
   const used = new Set<string | undefined>(layout.pods.map(({ node }) => node));
   // The unused nodes of a zone are all equally good.
   const alike = Map.groupBy([...nodes.values()].filter(isOpen), ({ name, zone }) => (used.has(name) ? name : `zone ${zone}`));
-  const after = (moved: Placed, to: NodeFact | undefined): number => {
-    // A node without a zone label may be in the same zone.
-    const there = { ...moved, node: to?.name, zone: to?.zone ?? moved.zone };
-    return shortfall({ ...layout, pods: layout.pods.map((one) => (one === moved ? there : one)) });
-  };
   return layout.pods
     .filter(({ isMaster }) => !isMaster)
     .map((one) => {
-      const targets = [...alike.values()].map((same) => ({ same, left: after(one, same[0]) }));
+      const targets = [...alike.values()].map((same) => ({ same, left: shortfallAfter(layout, one, same[0]) }));
       return { pod: one.pod, targets: targets.filter(({ left }) => left < now).sort((a, b) => a.left - b.left) };
     })
     .filter(({ targets }) => targets.length > 0)

@@ -92,7 +92,7 @@ function nextMove(context: Context, layout: Layout, { moves, movesSince, asked }
   const { times = [] } = facts.masterService?.moves ?? {};
   // The watch may show the record before it shows the eviction.
   if (Math.abs(facts.wallTime - (times[0] ?? 0)) < SPREAD.calmMs) return soon;
-  const whyNotNow = turnedOff(facts) ?? otherWork(context, layout, settled) ?? backOff(facts);
+  const whyNotNow = turnedOff(facts, "delete a replica there") ?? otherWork(context, layout, settled) ?? backOff(facts);
   if (whyNotNow !== undefined) return { remedy: whyNotNow };
   if (!settled || facts.at - movesSince < SPREAD.calmMs) return soon;
   if (!hasSpareReplica(layout)) return { remedy: ADVICE.allowMove().text };
@@ -115,8 +115,9 @@ export function withMove({ masterService, wallTime }: GroupFacts, shortfall: num
   return { times: [wallTime, ...times].slice(0, SPREAD.limit.moves), tries: tries + 1, shortfall };
 }
 
-function turnedOff({ placement, members }: GroupFacts): string | undefined {
-  const byHand = "delete a replica there. redis-ha moves no pod, because";
+/** @param remedy what a person can do instead */
+export function turnedOff({ placement, members }: GroupFacts, remedy: string): string | undefined {
+  const byHand = `${remedy}. redis-ha moves no pod, because`;
   if (placement?.rebalance !== true) return `${byHand} it runs with --no-rebalance`;
   return members.some(({ pod }) => pod.settings.spread === "none") ? `${byHand} ${ANNOTATION.spread} is none` : undefined;
 }

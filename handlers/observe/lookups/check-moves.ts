@@ -12,7 +12,7 @@ import { isSibling, originalOf } from "../../../model/volumes/pool.ts";
 import { type NodeFact, type Nodes, nodeLossOf } from "../../../model/workloads/nodes.ts";
 import type { Move, MoveCheck } from "../../../model/workloads/survival.ts";
 import { pooledClaimOf } from "../watch/pod-fact.ts";
-import { allows, matchesNode, mustSpread, pinOf, requestOf, tolerates } from "../watch/scheduling.ts";
+import { allows, matchesNode, mustSpread, pinOf, repels, requestOf, tolerates } from "../watch/scheduling.ts";
 import { readPool, readVolumes } from "./pool.ts";
 
 /** `nodes`: how many nodes are searched for room, each with a list of its pods. */
@@ -35,7 +35,8 @@ export async function checkMoves(kube: Kube, namespace: string, moves: readonly 
   return obstacles.find(({ isPinned }) => !isPinned) ?? obstacles[0] ?? { obstacle: "add a node" };
 }
 
-async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: Move, nodes: Nodes): Promise<MoveCheck> {
+async function checkMove(kube: Kube, namespace: string, move: Move, nodes: Nodes): Promise<MoveCheck> {
+  const { pod: name, uid, to, leavesClaim, isSecondPod = false } = move;
   const { items } = await kube.list<Pod>(PATH.pods(namespace), { query: { fieldSelector: `metadata.name=${name}` } });
   const [pod] = items;
   if (pod === undefined) throw new Error("the pod is gone");
@@ -50,6 +51,7 @@ async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: 
   targets = targets.filter((node) => allows(pod, node, nodes.get(pod.spec?.nodeName ?? "")));
   if (targets.length === 0) return pinned("allow more nodes", "its nodeSelector or affinity");
   for (const { claimName } of pod.spec?.volumes?.flatMap((one) => one.persistentVolumeClaim ?? []) ?? []) {
+    if (claimName === leavesClaim) continue;
     // The original must keep a server, so it pins its pod like any other PVC.
     if (claimName === pooledClaimOf(pod) && isSibling(claimName)) {
       targets = await withPooledClaim(kube, namespace, claimName, targets, nodes);
@@ -69,8 +71,8 @@ async function checkMove(kube: Kube, namespace: string, { pod: name, uid, to }: 
   }
   targets = targets.slice(0, MAX.nodes);
   for (const node of targets) {
-    if (!(await hasRoom(kube, node, pod))) continue;
-    await requestEviction(kube, { namespace, name, uid }, { dryRun: ["All"] });
+    if (!(await hasRoom(kube, node, pod, isSecondPod))) continue;
+    if (!isSecondPod) await requestEviction(kube, { namespace, name, uid }, { dryRun: ["All"] });
     return { uid, to: node.name };
   }
   const full = targets.map((node) => node.name);
@@ -94,19 +96,26 @@ async function withPooledClaim(
   return targets.filter((node) => [own, ...spare].some((claim) => reach.get(claim)?.includes(node) ?? true));
 }
 
-async function hasRoom(kube: Kube, { name, allocatable = {} }: NodeFact, pod: Pod): Promise<boolean> {
+/** @param stays whether the pod keeps its own room while its successor starts */
+async function hasRoom(kube: Kube, { name, allocatable = {} }: NodeFact, pod: Pod, stays: boolean): Promise<boolean> {
   const requested = Object.entries(allocatable).filter(([resource]) => requestOf(pod, resource) > 0);
   const free = new Map(requested.map(([resource, amount]) => [resource, thousandths(amount)]));
   const take = (one: Pod): void => {
     for (const [resource, left] of free) free.set(resource, left - requestOf(one, resource));
   };
   take(pod);
+  let isRepelled = false;
+  const visit = (other: Pod): void => {
+    if (!stays && other.metadata?.uid !== undefined && other.metadata.uid === pod.metadata?.uid) return;
+    take(other);
+    isRepelled ||= repels(other, pod) || repels(pod, other);
+  };
   const query: Query = { fieldSelector: `spec.nodeName=${name},status.phase!=Succeeded,status.phase!=Failed` };
   try {
-    for await (const _ of pagesOf(kube, PATH.pods(), MAX.page, { query }, take));
+    for await (const _ of pagesOf(kube, PATH.pods(), MAX.page, { query }, visit));
   } catch (error) {
     // Separate handlers see only their namespace. They may try if the pod can return to its place.
     if (!lacksRight(error) || mustSpread(pod)) throw error;
   }
-  return [...free.values()].every((left) => left >= 0);
+  return !isRepelled && [...free.values()].every((left) => left >= 0);
 }

@@ -57,7 +57,7 @@ const LOOKUPS: { readonly [Name in keyof GroupFacts]?: Row<GroupFacts[Name]> } =
   placement:
     ({ placement, group }) =>
     (_, memory) =>
-      placement?.of(group.namespace, memory.spread),
+      placement?.of(group.namespace, memory),
   // Does the API server refuse the workload's new pods?
   failedCreate:
     ({ failedCreate }) =>

@@ -1,13 +1,15 @@
-/** Reads the facts of the policy `spread` in the background, so that no round waits for them. One serves all groups. */
+/** Reads the facts of the policies `spread` and `original` in the background, so that no round waits for them. One serves all groups. */
 import type { Kube } from "../../../kube/client.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { withLabels } from "../../../kube/selector.ts";
 import type { Pod } from "../../../kube/types.ts";
 import { steadyNow } from "../../../model/clock.ts";
+import type { Memory } from "../../../model/memory.ts";
 import { DEPLOYMENT, handlersName, OWN_LABELS } from "../../../model/names.ts";
 import { SPREAD } from "../../../model/timing.ts";
 import { hasEnded } from "../../../model/workloads/job-pods.ts";
-import type { Move, MoveCheck, OwnPods, PlacementFacts, SpreadMemory } from "../../../model/workloads/survival.ts";
+import type { Nodes } from "../../../model/workloads/nodes.ts";
+import type { Move, MoveCheck, OwnPods, PlacementFacts } from "../../../model/workloads/survival.ts";
 import { checkMoves } from "./check-moves.ts";
 
 interface Options {
@@ -30,13 +32,18 @@ export class Placement {
     this.#options = options;
   }
 
-  of(namespace: string, memory: SpreadMemory | undefined): PlacementFacts {
+  of(namespace: string, { spread, returnMoves }: Pick<Memory, "spread" | "returnMoves">): PlacementFacts {
     // After a failure the last answer stays. The watches report an API server that does not answer.
     if (steadyNow() >= this.#ownUntil) this.#readOwn().catch(() => undefined);
-    return { rebalance: this.#options.rebalance === true, own: this.#own, check: memory && this.#check(namespace, memory) };
+    return {
+      rebalance: this.#options.rebalance === true,
+      own: this.#own,
+      check: this.#check(namespace, spread?.asked, spread?.nodes),
+      returnCheck: this.#check(namespace, returnMoves, spread?.nodes),
+    };
   }
 
-  #check(namespace: string, { asked, nodes }: SpreadMemory): MoveCheck | undefined {
+  #check(namespace: string, asked: readonly Move[] | undefined, nodes: Nodes | undefined): MoveCheck | undefined {
     if (asked === undefined || nodes === undefined) return undefined;
     const known = this.#checks.get(asked);
     if (known !== undefined && steadyNow() < known.until) return known.check;

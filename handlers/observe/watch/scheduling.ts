@@ -56,6 +56,15 @@ export function allows({ spec }: Pod, node: NodeFact, present: NodeFact | undefi
   );
 }
 
+/** Whether a required anti-affinity of the pod keeps the other off its node. A `namespaceSelector` is not followed. */
+export const repels = ({ metadata, spec }: Pod, other: Pod): boolean =>
+  (spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(
+    ({ labelSelector, namespaces = [metadata?.namespace] }) =>
+      labelSelector !== undefined &&
+      namespaces.includes(other.metadata?.namespace) &&
+      selects(labelSelector, other.metadata?.labels ?? {}),
+  );
+
 /** Whether a replacement may stay Pending, because it must not return to a crowded place. */
 export const mustSpread = ({ spec }: Pod): boolean =>
   spec?.topologySpreadConstraints?.some(({ whenUnsatisfiable }) => whenUnsatisfiable === "DoNotSchedule") === true;

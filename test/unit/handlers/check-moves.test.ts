@@ -7,6 +7,7 @@ import { errorFromAnswer } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { NodeSelector } from "../../../kube/types.ts";
 import type { Taint } from "../../../model/workloads/nodes.ts";
+import type { Move } from "../../../model/workloads/survival.ts";
 
 interface Given {
   readonly metadata?: object;
@@ -15,6 +16,9 @@ interface Given {
   readonly volume?: NodeSelector;
   readonly budgetRefuses?: boolean;
   readonly isSeparate?: boolean;
+  readonly move?: Partial<Move>;
+  /** a further pod on the target node */
+  readonly neighbour?: object;
 }
 
 const cpu = (amount: string): object => ({ resources: { requests: { cpu: amount } } });
@@ -26,6 +30,11 @@ const required = (kind: string, rule: object): object => ({
 });
 const CLAIMED = { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] };
 const TAINTS = [{ key: "gpu", effect: "NoSchedule" }];
+const AVOIDS = required("podAntiAffinity", [
+  { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "a" } } },
+]);
+const LABELLED = { namespace: "shop", labels: { app: "a" } };
+const LEAVING = { metadata: { uid: "u" }, spec: { containers: [cpu("500m")] } };
 const MOVES = '"to":"n2"';
 
 test.each<readonly [Given, string]>([
@@ -45,6 +54,13 @@ test.each<readonly [Given, string]>([
   [{ spec: { initContainers: [cpu("100m")] } }, MOVES],
   [{ spec: { initContainers: [{ ...cpu("100m"), restartPolicy: "Always" }] } }, "make room"],
   [{ budgetRefuses: true }, "PodDisruptionBudget"],
+  [{ metadata: LABELLED, neighbour: { metadata: { namespace: "shop" }, spec: AVOIDS } }, "make room"],
+  [{ metadata: LABELLED, neighbour: { metadata: { namespace: "blog" }, spec: AVOIDS } }, MOVES],
+  [{ metadata: { namespace: "shop" }, spec: AVOIDS, neighbour: { metadata: LABELLED } }, "make room"],
+  [{ neighbour: LEAVING, metadata: { uid: "u" } }, MOVES],
+  [{ neighbour: LEAVING, metadata: { uid: "u" }, move: { isSecondPod: true } }, "make room"],
+  [{ budgetRefuses: true, move: { isSecondPod: true } }, MOVES],
+  [{ spec: CLAIMED, volume: rack("In", "1"), move: { leavesClaim: "data" } }, MOVES],
   [{ isSeparate: true }, MOVES],
   [{ isSeparate: true, spec: { topologySpreadConstraints: [{ whenUnsatisfiable: "DoNotSchedule" }] } }, "cannot move it"],
 ])("%j: %s", async (given, expected) => {
@@ -61,14 +77,19 @@ test.each<readonly [Given, string]>([
     list: async (path: string): Promise<object> => {
       if (path !== PATH.pods()) return { items: [pod] };
       if (given.isSeparate) throw errorFromAnswer(path, 403, 'it cannot list resource "pods"', undefined);
-      return { items: [{ spec: { containers: [cpu("1.5")] } }] };
+      return { items: [{ spec: { containers: [cpu("1.5")] } }, ...(given.neighbour ? [given.neighbour] : [])] };
     },
     get: async (): Promise<object> => ({ spec: { volumeName: "pv", nodeAffinity: { required: given.volume } } }),
     create: vi.fn(async (path: string, _body: object): Promise<void> => {
       if (given.budgetRefuses) throw errorFromAnswer(path, 429, "", undefined);
     }),
   };
-  const check = await checkMoves(kube as unknown as Kube, "shop", [{ pod: "b", uid: "u", to: ["n2"] }], new Map([["n2", node]]));
+  const check = await checkMoves(
+    kube as unknown as Kube,
+    "shop",
+    [{ pod: "b", uid: "u", to: ["n2"], ...given.move }],
+    new Map([["n2", node]]),
+  );
   expect(JSON.stringify(check)).toContain(expected);
   for (const [, body] of kube.create.mock.calls) expect(body).toMatchObject({ deleteOptions: { dryRun: ["All"] } });
 });

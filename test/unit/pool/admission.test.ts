@@ -107,3 +107,14 @@ test("the refusal of TLS names a probe that would fail, before the group is stop
     expect.stringMatching(/add --tls .* in your readinessProbe\n.* scale deployment cache --replicas=0/),
   ]);
 });
+
+test("a manifest with one pod cannot end the second pod of a move, but can stop or enlarge the group", () => {
+  const file = annotated(FILE, GROUP);
+  const { stored } = update(running(FILE), file);
+  const replicasAfter = (replicas: number, scaled: string | undefined): unknown => {
+    const pool: Pool = { ...NEW, record: { ...NEW.record, scaled } };
+    return at(update(running(stored, 2), running(stored, replicas), pool).stored, "spec", "replicas");
+  };
+  expect([0, 1, 3].map((replicas) => replicasAfter(replicas, "cache"))).toEqual([0, 2, 3]);
+  expect(replicasAfter(1, undefined)).toBe(1);
+});

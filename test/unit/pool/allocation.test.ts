@@ -206,3 +206,12 @@ test("a spare original gets a pod after a stop, because a backup may have been c
   expect(await cluster.settle(2)).toEqual(["cache", ONE]);
   expect(cluster.pool().record.replaced).toBeUndefined();
 });
+
+test("the record tells the webhook of a second pod for as long as the move lasts", async () => {
+  const cluster = await group();
+  for (const scaled of ["cache", undefined]) {
+    cluster.scaled = scaled;
+    await cluster.round();
+    expect(cluster.pool().record.scaled).toBe(scaled);
+  }
+});

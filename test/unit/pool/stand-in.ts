@@ -38,6 +38,8 @@ export class StandIn {
   readonly nodes = new Map<string, NodeFact>();
   readonly said: string[] = [];
   master: MasterRecord | undefined;
+  /** the Deployment that has a second pod for a move */
+  scaled: string | undefined;
   quota = Number.POSITIVE_INFINITY;
   /** Each request waits for this, so that a test can choose their order. */
   turn = (): Promise<unknown> => Promise.resolve();
@@ -137,6 +139,7 @@ export class StandIn {
       original: "cache",
       leading: () => true,
       master: () => this.master,
+      scaled: () => this.scaled,
       nodes: () => new Map(this.nodes),
       say: (reason, message) => this.said.push(`${reason}: ${message}`),
     });

@@ -1,0 +1,27 @@
+/** Notices a pod that cannot start on the original PVC. Beside a running master, a sibling serves the group as well. Pure. */
+
+import { SPREAD } from "../../../model/timing.ts";
+import { awaitedInLostZone } from "./lost-nodes.ts";
+import { hasMaster, type PoolPod, type PoolState } from "./state.ts";
+
+/** The member that may use the original, and does not start. */
+export const stalledOnOriginal = ({ pool, poolPods, master }: PoolState): PoolPod | undefined =>
+  poolPods.find(
+    ({ kind, phase, claim, stall, uid }) =>
+      kind === "member" && phase === "granted" && claim === pool.original && stall !== undefined && uid !== master?.uid,
+  );
+
+/** That member, once it has had its time. The time counts from the grant, because the PVC's former pod can take long to end. */
+export function failedOnOriginal(state: PoolState): PoolPod | undefined {
+  const { pool, now } = state;
+  const pod = stalledOnOriginal(state);
+  if (pod?.stall === undefined || !hasMaster(state) || awaitedInLostZone(state).includes(pool.original)) return undefined;
+  return pod.stall === "crash" || now - (pool.record.grantedAt ?? 0) >= SPREAD.giveUpMs[pod.stall] ? pod : undefined;
+}
+
+/** Since when new pods avoid the original, in ms since 1970; undefined: they do not. */
+export function avoidedSince(state: PoolState): number | undefined {
+  const { failedAt } = state.pool.record;
+  if (failedAt !== undefined && Math.abs(state.now - failedAt) < SPREAD.avoidMs) return failedAt;
+  return failedOnOriginal(state) && state.now;
+}
