@@ -25,6 +25,8 @@ export const PATH = {
   podDisruptionBudgets: namespaced("/apis/policy/v1", "poddisruptionbudgets"),
   roleBindings: namespaced("/apis/rbac.authorization.k8s.io/v1", "rolebindings"),
   leases: namespaced("/apis/coordination.k8s.io/v1", "leases"),
+  jobs: namespaced("/apis/batch/v1", "jobs"),
+  cronJobs: namespaced("/apis/batch/v1", "cronjobs"),
   deployments: namespaced("/apis/apps/v1", "deployments"),
   daemonSets: namespaced("/apis/apps/v1", "daemonsets"),
   statefulSets: namespaced("/apis/apps/v1", "statefulsets"),

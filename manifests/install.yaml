@@ -503,6 +503,13 @@ rules:
     verbs:
       - list
   - apiGroups:
+      - batch
+    resources:
+      - cronjobs
+      - jobs
+    verbs:
+      - list
+  - apiGroups:
       - storage.k8s.io
     resources:
       - storageclasses

@@ -70,6 +70,14 @@ export function claimToRead({ object, oldObject, kind }: ReviewRequest, scaled?:
   return ofOld !== undefined && isInline(ofOld) ? ofOld : undefined;
 }
 
+/** Whether the request needs the Jobs and CronJobs of its namespace. */
+export function needsJobs({ kind, object, oldObject }: ReviewRequest): boolean {
+  if ((kind.kind !== "Deployment" && kind.kind !== "StatefulSet") || oldObject == null) return false;
+  if ([object, oldObject].some((one) => sizeProblem(one, kind.kind) !== undefined)) return false;
+  const { optsIn, template, hasClaimTemplates } = readWorkload(object);
+  return optsIn && (template.namesClaim || hasClaimTemplates) && !readWorkload(oldObject).optsIn;
+}
+
 function decide(request: ReviewRequest, context: InjectContext): InjectResult | { readonly problem: string } | undefined {
   const { kind, operation, subResource, object, oldObject } = request;
   if (subResource !== undefined && subResource !== "") return undefined;

@@ -6,12 +6,14 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
+import { readJobs } from "../../handlers/observe/lookups/jobs.ts";
 import { undefinedIfNotFound } from "../../kube/error.ts";
 import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import { LABEL } from "../../model/names.ts";
 import { type InjectFlags, injectOptions } from "../../webhook/config.ts";
 import { at, type JsonObject } from "../../webhook/json.ts";
+import { mountsClaim } from "../../webhook/workload/backup-jobs.ts";
 import { readWorkload } from "../../webhook/workload/workload-reader.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import { contextNamespace } from "../find-cluster.ts";
@@ -20,8 +22,9 @@ import { onCluster, type Target, type TargetFlags, withTarget } from "../target.
 import { colorsFor, harmless, print, progress } from "../terminal.ts";
 import { lacksPods, parseSource, readSource, type Source } from "./documents.ts";
 import { type ExplainStyle, type Explanation, explainObject, explainPod, renderExplanation } from "./explain.ts";
-import { indexObjects } from "./in-files.ts";
+import { indexObjects, JOBS } from "./in-files.ts";
 import { offlineContext } from "./inject-command.ts";
+import { contextOf } from "./judge.ts";
 import { predict } from "./predict.ts";
 
 type Flags = TargetFlags & InjectFlags & ExplainStyle;
@@ -56,7 +59,7 @@ async function explain(what: readonly string[], flags: Flags): Promise<number> {
   return isRefused ? EXIT.refused : EXIT.ok;
 }
 
-/** A workload that belongs to no group is explained like a file that has it, and the Services of its namespace. */
+/** A workload that belongs to no group is explained like a file that has it, and the Services and jobs of its namespace. */
 async function ifPlain(text: string, flags: Flags): Promise<Source | string> {
   const kind = kindNamedIn(text);
   if (kind?.kind !== "Deployment" && kind?.kind !== "StatefulSet") return text;
@@ -64,14 +67,15 @@ async function ifPlain(text: string, flags: Flags): Promise<Source | string> {
     const workload = await kube.get<JsonObject>(kind.path(namespace, text.slice(text.indexOf("/") + 1))).catch(() => undefined);
     if (workload === undefined || readWorkload(workload).optsIn) return text;
     const services = await kube.list<JsonObject>(PATH.services(namespace));
-    const items = [workload, ...services.items.map((service) => ({ apiVersion: "v1", kind: "Service", ...service }))];
+    const jobs = await readJobs(kube, namespace, mountsClaim);
+    const items = [workload, ...jobs, ...services.items.map((service) => ({ apiVersion: "v1", kind: "Service", ...service }))];
     return parseSource(text, JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   });
 }
 
 /** Whether the file has objects that matter for the workloads of other files. */
 const hasContext = (file: Source): boolean =>
-  file.items.some(({ object }) => ["Service", "Secret", "ConfigMap"].includes(String(object.kind)));
+  file.items.some(({ object }) => ["Service", "Secret", "ConfigMap", "CronJob"].includes(String(object.kind)));
 
 const MANIFEST = /\.(ya?ml|json)$/i;
 
@@ -101,7 +105,8 @@ async function* explanationsOf(
       yield await onCluster(flags, async (target) => explainPod(await progress(`reading ${source}`, findPod(target, source))));
     else
       for (const item of source.items.filter(({ shape, mistakes }) => shape !== undefined || mistakes.length > 0)) {
-        const explanation = explainObject(item, context);
+        const jobs = inFiles(contextOf(item.object, context).namespace)(JOBS);
+        const explanation = explainObject(item, { ...context, jobs });
         yield { ...explanation, predictions: await predict(explanation, inFiles) };
       }
   }

@@ -2,10 +2,14 @@
 import { POD_NAME_LABEL } from "../../model/workloads/stateful-set.ts";
 import { asString, at, type JsonObject, stringMap } from "../../webhook/json.ts";
 import type { KeyReference } from "../../webhook/pod/password-source.ts";
+import { mountsClaim } from "../../webhook/workload/backup-jobs.ts";
 import type { Source } from "./documents.ts";
 
-/** Returns the objects of one namespace that are filed under a term: `KIND/NAME`, `pod KEY=VALUE` or `selects KEY=VALUE`. */
+/** Returns the objects of one namespace that are filed under a term: `KIND/NAME`, `pod KEY=VALUE`, `selects KEY=VALUE` or JOBS. */
 export type InFiles = (term: string) => readonly JsonObject[];
+
+/** The term of the Jobs and CronJobs that mount a PVC. */
+export const JOBS = "jobs";
 
 /** A Service may select any one pod of a StatefulSet, so the number in the pod's name does not count. */
 export const termsOf = (labels: unknown): string[] =>
@@ -26,6 +30,7 @@ export function indexObjects(files: readonly Source[]): (namespace: string) => I
     const terms = [
       `${object.kind}/${at(object, "metadata", "name")}`,
       `selects ${rarest}`,
+      ...((object.kind === "Job" || object.kind === "CronJob") && mountsClaim(object) ? [JOBS] : []),
       ...labelsOf(object).map((one) => `pod ${one}`),
     ];
     return terms.map((term) => ({ object, key: `${at(object, "metadata", "namespace") ?? ""} ${term}` }));

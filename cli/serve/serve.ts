@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { watchCertificates } from "../../certs/directory.ts";
 import { type CertificateKeeper, keepCertificates, type ServingPair } from "../../certs/keeper.ts";
 import { type Handlers, startHandlers } from "../../handlers/manager.ts";
+import { readJobs } from "../../handlers/observe/lookups/jobs.ts";
 import { readPool, readPools, withClasses } from "../../handlers/observe/lookups/pool.ts";
 import type { GroupView } from "../../handlers/observe/source.ts";
 import { createNews } from "../../handlers/page/server/news.ts";
@@ -21,6 +22,7 @@ import { createReporter, type Reporter } from "../../report/report.ts";
 import { injectConfig } from "../../webhook/config.ts";
 import { createWebhook, type Webhook } from "../../webhook/http/server.ts";
 import { registerWebhookMetrics } from "../../webhook/metrics.ts";
+import { mountsClaim } from "../../webhook/workload/backup-jobs.ts";
 import { isEarlierProcessOf, newIdentity, podOfIdentity } from "../identity.ts";
 import { VERSION } from "../version.ts";
 import { createAdmin } from "./admin.ts";
@@ -158,6 +160,7 @@ async function serveWebhook({ flags, kube, reporter, log, metrics }: WebhookPart
         timeoutMs: READ_WORKLOAD_MS,
       }),
     readService: (inNamespace, name) => kube.get(PATH.services(inNamespace, name), { timeoutMs: READ_WORKLOAD_MS }),
+    readJobs: (inNamespace) => readJobs(kube, inNamespace, mountsClaim, { timeoutMs: READ_WORKLOAD_MS }),
     readPools: (inNamespace) => readPools(kube, inNamespace, { timeoutMs: READ_WORKLOAD_MS }),
     readPool: (inNamespace, original) =>
       readPool(kube, inNamespace, original, { timeoutMs: READ_WORKLOAD_MS })

@@ -56,6 +56,10 @@ export const ON_ADOPTION = {
     (workload: AdvisedWorkload, volume: string) =>
       say`Or keep the data only in the pods: ${onWorkload(workload, "annotate --overwrite", shell`${`${ANNOTATION.emptyDir}=${volume}`}`)}`,
   ),
+  suspendJob: change((namespace: string, kind: string, name: string) =>
+    inNamespace(namespace, shell`patch ${kind} ${name} -p ${'{"spec":{"suspend":true}}'}`),
+  ),
+  backUp: look(({ namespace, cluster }: GroupId) => command(shell`redis-ha -n ${namespace} backup ${cluster} backup.rdb`)),
   findWhatUndoesMove: change(
     () =>
       "find what has kept a new pod from that PVC, such as a quota or a program that scales the Deployment. redis-ha tries again later",

@@ -113,3 +113,20 @@ test("the handlers can write only claims of groups", LIMIT, async ({ k8s, space 
   expect(await asHandlers(["annotate", "pvc", "cache", `${POOL.record}={}`])).toContain("only the PVCs of groups");
   expect(await asHandlers(["delete", "pvc", "cache-1-redis-ha"])).toContain("cannot delete");
 });
+
+test("a backup job on the PVC stops the adoption until it is suspended", LIMIT, async ({ k8s, space }) => {
+  const plain = new PlainOnClaim(k8s, space);
+  await plain.start({ args: ["--save", "3600", "1"] });
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "cache" } }];
+  const pod = { restartPolicy: "Never", containers: [{ name: "copy", image: "docker.io/library/redis:7" }], volumes };
+  const spec = { schedule: "0 0 29 2 *", jobTemplate: { spec: { template: { spec: pod } } } };
+  await space.apply({ yaml: JSON.stringify({ apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "nightly" }, spec }) });
+  const adopt = (): Promise<string> => plain.kubectl("annotate", "deployment", "cache", GROUP, THREE);
+  const refusal = await adopt().catch(messageOf);
+  await follow(ADVICE.suspendJob(space.namespace, "cronjob", "nightly"), refusal);
+  await plain.losesNothingIn(async () => {
+    await adopt();
+    await plain.untilGroup(3);
+  });
+  await follow(ADVICE.backUp({ namespace: space.namespace, cluster: "cache" }), refusal);
+});

@@ -1,7 +1,7 @@
 /** Reads the stored objects that an admission needs. Most reviews need none, and are answered without a request. */
 import type { pino } from "pino";
 import type { Pool } from "../../model/volumes/pool.ts";
-import { claimToRead } from "../admit.ts";
+import { claimToRead, needsJobs } from "../admit.ts";
 import { asObject, type JsonObject } from "../json.ts";
 import { isPodDeletion, UNREAD, workloadOfDeleted } from "../keep-last-pod.ts";
 import { isPlainDeployment } from "../outdated-volume.ts";
@@ -21,6 +21,8 @@ export interface Readers {
   readonly readPool?: (namespace: string, original: string) => Promise<Pool | undefined>;
   /** reads all pools of a namespace; without it, a plain Redis is not checked */
   readonly readPools?: (namespace: string) => Promise<readonly Pool[]>;
+  /** reads the Jobs and CronJobs that mount a PVC */
+  readonly readJobs?: (namespace: string) => Promise<readonly JsonObject[]>;
 }
 
 export interface ReviewFacts {
@@ -30,9 +32,10 @@ export interface ReviewFacts {
   readonly names?: StoredNames | undefined;
   /** for a plain Deployment: all pools of its namespace */
   readonly pools?: readonly Pool[];
+  readonly jobs?: readonly JsonObject[] | undefined;
 }
 
-/** Returns the facts, or a promise of them if a request is needed. Undefined: the PVCs could not be read. */
+/** Returns the facts, or a promise of them if a request is needed. Undefined: the PVCs or jobs could not be read. */
 export function gather(readers: Readers, review: ReviewRequest): ReviewFacts | Promise<ReviewFacts | undefined> {
   const { namespace } = review;
   // A plain Redis must not fail because of redis-ha, so it passes if the PVCs cannot be read.
@@ -65,15 +68,20 @@ async function readStoredWorkload(
 }
 
 function withPoolAndNames(readers: Readers, review: ReviewRequest, workload: JsonObject | undefined): ReturnType<typeof gather> {
-  const { logger, readPool } = readers;
+  const { logger, readPool, readJobs } = readers;
   const { namespace } = review;
   const claim = readPool && !isPodDeletion(review) && claimToRead(review, workload);
   const toRead = review.kind.kind === "Pod" && review.operation === "CREATE" ? namesToRead(review.object) : undefined;
-  if (!namespace || (!claim && toRead === undefined)) return { workload };
-  return Promise.all([claim ? readPool(namespace, claim) : undefined, toRead && readNames(readers, namespace, toRead)]).then(
-    ([pool, names]) => ({ workload, pool, names }),
+  const wantsJobs = readJobs !== undefined && needsJobs(review);
+  if (!namespace || (!claim && toRead === undefined && !wantsJobs)) return { workload };
+  return Promise.all([
+    claim ? readPool(namespace, claim) : undefined,
+    toRead && readNames(readers, namespace, toRead),
+    wantsJobs ? readJobs(namespace) : undefined,
+  ]).then(
+    ([pool, names, jobs]) => ({ workload, pool, names, jobs }),
     (error: unknown) => {
-      logger.warn({ err: error, namespace, claim }, "the PVCs could not be read");
+      logger.warn({ err: error, namespace, claim }, "the PVCs or jobs could not be read");
       return undefined;
     },
   );

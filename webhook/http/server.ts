@@ -74,7 +74,7 @@ function handle(options: WebhookOptions, request: FastifyRequest, reply: Fastify
   }
   const answerWith = (facts: ReviewFacts | undefined): unknown =>
     facts === undefined
-      ? reply.code(503).send({ error: "redis-ha could not read the PVCs; try again" })
+      ? reply.code(503).send({ error: "redis-ha could not read the PVCs or jobs; try again" })
       : reply.type("application/json; charset=utf-8").send(admitAndReport(options, review, facts, started));
   const facts = gather(options, review);
   // A review that needs no read is answered within its turn (turns.ts).
@@ -85,10 +85,14 @@ function handle(options: WebhookOptions, request: FastifyRequest, reply: Fastify
 function admitAndReport(
   { config, logger, metrics, random, now }: WebhookOptions,
   review: ReviewRequest,
-  { workload, pool, pools, names }: ReviewFacts,
+  { workload, pool, pools, names, jobs }: ReviewFacts,
   started: bigint,
 ): ReturnType<typeof answer> {
-  const admission = admit(review, { config, pool, pools, names, random: random ?? Math.random, now: now ?? Date.now }, workload);
+  const admission = admit(
+    review,
+    { config, pool, pools, names, jobs, random: random ?? Math.random, now: now ?? Date.now },
+    workload,
+  );
   const { outcome, subject, denied, operations } = admission;
   const warnings = shortWarnings(admission.warnings);
   const kind = KINDS.includes(review.kind.kind) ? review.kind.kind : "other";

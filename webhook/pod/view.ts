@@ -19,6 +19,8 @@ export interface InjectContext {
   readonly pool?: Pool | undefined;
   /** for a plain Deployment: all pools of its namespace */
   readonly pools?: readonly Pool[] | undefined;
+  /** for a workload that joins a group: Jobs and CronJobs of its namespace, not validated */
+  readonly jobs?: readonly JsonObject[] | undefined;
   /** the objects that decide the host name of a pod; absent: they were not read */
   readonly names?: StoredNames | undefined;
   /** returns a number from 0 (inclusive) to 1 (exclusive), like Math.random */

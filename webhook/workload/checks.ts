@@ -7,6 +7,7 @@ import { serverIn } from "../pod/template-reader.ts";
 import { unfitSettings } from "../pod/unfit-settings.ts";
 import type { Adoption } from "./adoption.ts";
 import { sharedFolderRefusal } from "./adoption-refusal.ts";
+import { backupJobErrors, backupJobWarnings } from "./backup-jobs.ts";
 import { checkClaimPerPod } from "./claim-per-pod.ts";
 import type { CopiedSettings } from "./copied-settings.ts";
 import { checkImages } from "./image-change.ts";
@@ -60,6 +61,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: ALL, about: "object", errors: ({ change }) => checkOptions(change) },
   { on: ALL, about: "object", errors: volumeErrors },
   { on: UPDATES, about: "change", errors: ({ adoption }) => adoption.errors },
+  { on: UPDATES, about: "change", errors: ({ change, plan, context }) => backupJobErrors(change, plan.target, context) },
   { on: UPDATES, about: "change", errors: ({ settings }) => settings.errors },
   {
     on: UPDATES,
@@ -78,6 +80,7 @@ const CHECKS: readonly WorkloadCheck[] = [
   { on: UPDATES, about: "change", warnings: ({ adoption }) => adoption.warnings },
   { on: ALL, about: "change", warnings: ({ change }) => passwordStepWarnings(change) },
   { on: ALL, about: "change", warnings: ({ plan }) => plan.warnings },
+  { on: ALL, about: "change", warnings: ({ change, plan, context }) => backupJobWarnings(change, plan.target, context) },
   { on: ALL, about: "change", warnings: ({ change, plan }) => changeWarnings(change, plan.target) },
   { on: ["leave"], about: "change", withoutAnnotations: true, warnings: ({ change }) => probeLoginWarnings(change) },
   { on: UPDATES, about: "change", warnings: ({ change }) => checkImages(change.old?.template, change.template) },

@@ -19,6 +19,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list]
+  # It stops an adoption after which a backup job would copy an old snapshot from the PVC.
+  - apiGroups: [batch]
+    resources: [cronjobs, jobs]
+    verbs: [list]
   # Before it promises claims instead of a hand-made volume or a hostPath, it checks that there is a default class.
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]

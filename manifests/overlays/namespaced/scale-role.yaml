@@ -18,6 +18,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list]
+  # It stops an adoption after which a backup job would copy an old snapshot from the PVC.
+  - apiGroups: [batch]
+    resources: [cronjobs, jobs]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

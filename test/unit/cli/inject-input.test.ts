@@ -345,3 +345,25 @@ test.each([
 ])("explain names the variables that the Services of the group %s set in other pods", async (name, variables) => {
   expect((await run("explain", [GROUP.replaceAll("cache", name)])).out).toContain(`get the variables ${variables}`);
 });
+
+test("explain stops at a CronJob of another file that mounts the PVC of a server without an append-only file", async () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "disk" } }];
+  const containers = [{ name: "redis", image: "redis:7", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
+  const template = { metadata: { labels: { app: "cache" } }, spec: { containers, volumes } };
+  const spec = { selector: { matchLabels: { app: "cache" } }, template };
+  const redis = (annotations: object): string =>
+    stringify({ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "cache", annotations }, spec });
+  const nightly = (namespace?: string): string =>
+    stringify({
+      apiVersion: "batch/v1",
+      kind: "CronJob",
+      metadata: { name: "nightly", namespace },
+      spec: { jobTemplate: { spec } },
+    });
+  const told = expect.stringContaining("CronJob nightly mounts the PVC disk");
+  expect(await run("explain", [redis({}), nightly()], "-n", "shop")).toEqual({ code: EXIT.refused, out: told, err: "" });
+  expect(await run("explain", [redis({}), nightly("blog")], "-n", "shop")).toMatchObject({ code: EXIT.ok });
+  // This may be a new group, which is not refused.
+  const annotated = redis({ "redis-ha.io/cluster": "cache", "redis-ha.io/replicas": "3" });
+  expect(await run("explain", [annotated, nightly()], "-n", "shop")).toMatchObject({ code: EXIT.ok, out: told });
+});
