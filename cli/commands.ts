@@ -123,7 +123,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "uninstall",
     heading: "Installation",
-    description: "remove redis-ha from the cluster; every Redis keeps running; lists what stays",
+    description: "remove redis-ha from the cluster, unless groups remain; lists what stays",
     load: async () => (await import("./install/uninstall-command.ts")).uninstallCommand(),
   },
   {

@@ -40,7 +40,7 @@ export interface Target {
 export function requireDefaultNamespace({ systemNamespace }: TargetFlags): void {
   if (systemNamespace !== SYSTEM_NAMESPACE)
     throw new Problem(
-      `this command works only with the system namespace ${SYSTEM_NAMESPACE}; for ${systemNamespace}, run kubectl apply -k or kubectl delete -k with its overlay`,
+      `this command works only with the system namespace ${SYSTEM_NAMESPACE}; for ${systemNamespace}, use kubectl with its overlay, or Helm (docs/install.md, docs/upgrade.md)`,
     );
 }
 

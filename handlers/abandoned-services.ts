@@ -122,22 +122,33 @@ function listedOutsider(pod: Pod, listedAt: number): ListedOutsider {
 
 /**
  * Regularly looks for master Services whose group has no pods, and restores their selectors. Acts only while this
- * process is the leader. wake() starts a check at once. stop() resolves when the last check has ended.
+ * process is the leader. wake() starts a check at once. stop() resolves when the last check has ended. remaining() names the groups
+ * that have pods, or a workload that may get some again, as NAMESPACE/GROUP.
  */
-export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(): Promise<void> } {
+export function watchAbandoned(options: AbandonedOptions): { wake(): void; remaining(): string[]; stop(): Promise<void> } {
   const { kube, log, leading } = options;
   const stopping = new AbortController();
   const { everyMs = EVERY_MS, withoutPodsMs = WITHOUT_PODS_MS } = options;
   let pause = new AbortController();
-  /** for each Service UID: when a check first found the group without pods, and when the next check is due */
-  const checks = new Map<string, { readonly since: number; dueAt: number }>();
+  /** for each Service UID: when a check first found the group without pods, when the next check is due, and whether the group has lost its workload */
+  const checks = new Map<string, { readonly since: number; dueAt: number; hasEnded?: boolean }>();
 
-  /** Returns the Services whose selector still names a pod of their group, although the group has no pods. */
-  function abandoned(): Service[] {
-    const keyOf = ({ metadata }: Service | Pod): string => `${metadata?.namespace}/${metadata?.labels?.[LABEL.cluster]}`;
+  const keyOf = ({ metadata }: Service | Pod): string => `${metadata?.namespace}/${metadata?.labels?.[LABEL.cluster]}`;
+
+  function groupsWithPods(): Set<string> {
     // Ignore pods that have ended. An evicted pod can stay in the API indefinitely, but never runs again.
     const living = [...options.pods()].filter(({ status }) => status?.phase !== "Failed" && status?.phase !== "Succeeded");
-    const withPods = new Set(living.map(keyOf));
+    return new Set(living.map(keyOf));
+  }
+
+  function remaining(): string[] {
+    const withPods = groupsWithPods();
+    const stopped = abandoned(withPods).filter((service) => checks.get(uidOf(service))?.hasEnded !== true);
+    return [...new Set([...withPods, ...stopped.map(keyOf)])];
+  }
+
+  /** Returns the Services whose selector still names a pod of their group, although the group has no pods. */
+  function abandoned(withPods: ReadonlySet<string>): Service[] {
     return [...options.services()].filter((service) => {
       const record = recordOf(service);
       const selectsMaster = record !== undefined && !isClaim(record) && service.spec?.selector?.[LABEL.instance] !== undefined;
@@ -147,7 +158,7 @@ export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(
 
   async function round(): Promise<void> {
     const now = performance.now();
-    const found = abandoned();
+    const found = abandoned(groupsWithPods());
     const uids = new Set(found.map(uidOf));
     for (const uid of checks.keys()) if (!uids.has(uid)) checks.delete(uid);
     // Check the namespaces in parallel, so that pods that do not answer delay only their own namespace.
@@ -183,9 +194,11 @@ export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(
     const { namespace = "", labels = {} } = service.metadata ?? {};
     const record = recordOf(service);
     const owner = record && workloadInName(record.pod);
-    if (record === undefined || owner === undefined) return;
-    const workload = await findWorkload(kube, namespace, owner);
-    if (workload?.group === labels[LABEL.cluster]) return;
+    const workload = owner && (await findWorkload(kube, namespace, owner));
+    const hasEnded = workload?.group !== labels[LABEL.cluster];
+    const check = checks.get(uidOf(service));
+    if (check !== undefined) check.hasEnded = hasEnded;
+    if (record === undefined || owner === undefined || !hasEnded) return;
     const hasLeft = workload !== undefined && !workload.mentionsRedisHa;
     if (!hasLeft && abandonedMs < withoutPodsMs) return;
     if (hasLeft && workload.replicas > 0 && abandonedMs < PLAIN_POD.forMs) checkAgain(service, PLAIN_POD.everyMs);
@@ -318,6 +331,7 @@ export function watchAbandoned(options: AbandonedOptions): { wake(): void; stop(
   const running = run();
   return {
     wake: () => pause.abort(),
+    remaining,
     stop: async () => {
       stopping.abort();
       pause.abort();

@@ -12,6 +12,7 @@ import type { Metrics } from "../report/metrics.ts";
 import { watchAbandoned } from "./abandoned-services.ts";
 import { refusedHandlersNotice } from "./decide/rules/refused-handlers.ts";
 import { FailedCreates } from "./failed-creates.ts";
+import { keepInUse } from "./in-use.ts";
 import { type LaterParts, Loops } from "./loops.ts";
 import type { GroupView } from "./observe/source.ts";
 import { watchUninjected } from "./observe/watch/uninjected.ts";
@@ -67,7 +68,9 @@ export async function startHandlers(options: HandlersOptions): Promise<Handlers>
       const view = group.view();
       return { ...view, halted: refusal() ?? view.halted };
     });
+  const markInUse = keepInUse(options);
   const housekeeping = setInterval(() => {
+    if (lease.held) markInUse(checks.remainingGroups(), lease.term);
     loops.forgetDeleted();
     const views = groups();
     loops.budgets.review(new Set(views.map(({ group }) => group.namespace)));
@@ -121,6 +124,7 @@ function competeForLease(options: HandlersOptions, loops: Loops): Leadership {
 interface Checks {
   readonly failedCreates: FailedCreates;
   onPodDeleted(): void;
+  remainingGroups(): string[];
   stop(): Promise<unknown>;
 }
 
@@ -142,6 +146,7 @@ function startChecks(options: HandlersOptions, loops: Loops): Checks {
   return {
     failedCreates,
     onPodDeleted: () => abandoned.wake(),
+    remainingGroups: abandoned.remaining,
     stop: () => Promise.all([uninjected.stop(), abandoned.stop(), failedCreates.stop()]),
   };
 }

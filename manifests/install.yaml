@@ -361,6 +361,16 @@ rules:
       - list
       - watch
       - update
+  - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    resourceNames:
+      - redis-ha-handlers.groups
+    verbs:
+      - get
+      - update
+      - delete
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1821,5 +1831,42 @@ metadata:
     app.kubernetes.io/name: redis-ha
 spec:
   policyName: redis-ha-budget-names
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: redis-ha-in-use
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    objectSelector:
+      matchLabels:
+        app.kubernetes.io/name: redis-ha
+    resourceRules:
+      - apiGroups:
+          - coordination.k8s.io
+        apiVersions:
+          - v1
+        resources:
+          - leases
+        operations:
+          - DELETE
+  validations:
+    - expression: oldObject.metadata.?annotations[?'redis-ha.io/in-use-by'].orValue('') == '' || has(namespaceObject.metadata.deletionTimestamp)
+      reason: Forbidden
+      messageExpression: "'redis-ha still has groups: ' + oldObject.metadata.annotations['redis-ha.io/in-use-by'] + '. Without it, their new pods would start as separate, empty servers. First delete their workloads, or turn them' + ' back into a plain Redis (docs/adoption.md). To uninstall all the same, give Helm --no-hooks, or skip this kubectl command.'"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: redis-ha-in-use
+  labels:
+    app.kubernetes.io/name: redis-ha
+spec:
+  policyName: redis-ha-in-use
   validationActions:
     - Deny

@@ -210,6 +210,10 @@ export const HANDLERS_FOR = `${PREFIX}handlers-for`;
 /** The name of the handlers' Deployment and Lease. Pass a namespace for handlers that manage only that namespace. */
 export const handlersName = (namespace: string | undefined): string =>
   namespace === undefined ? LEASE : `${LEASE}-${namespace}`;
+/** The name of the Lease that exists while these handlers have groups (handlers/in-use.ts). No namespace has a dot in its name. */
+export const inUseLeaseName = (namespace: string | undefined): string => `${handlersName(namespace)}.groups`;
+/** The annotation of that Lease which names the groups. */
+export const IN_USE_BY = `${PREFIX}in-use-by`;
 /** The name of the handlers' ServiceAccount. Pass a namespace for handlers that manage only that namespace. */
 export const handlersAccount = (namespace: string | undefined): string =>
   namespace === undefined ? HANDLERS_ACCOUNT : handlersName(namespace);

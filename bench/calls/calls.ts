@@ -15,7 +15,7 @@ export const withoutInput: readonly Call[] = [
   call("install", "install", way("kubectl apply", "kubectl apply -f install.yaml")),
   call(
     "uninstall",
-    "uninstall </dev/null || true",
+    "uninstall --force </dev/null || true",
     way("kubectl delete --dry-run", "kubectl delete --dry-run=server -f install.yaml"),
   ),
 ];

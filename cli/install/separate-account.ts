@@ -1,13 +1,13 @@
 /** The ServiceAccount of a namespace's separate handlers, and its rights (docs/design/security.md). Pure. */
 import type { KubeObject } from "../../kube/types.ts";
-import { GROUPS_ROLE, handlersAccount, handlersName, OWN_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { GROUPS_ROLE, handlersAccount, handlersName, inUseLeaseName, OWN_LABELS, SYSTEM_NAMESPACE } from "../../model/names.ts";
 
 const RBAC = "rbac.authorization.k8s.io";
 /** The ClusterRole with the rights to see groups and to write Events (manifests/base/cluster-role.yaml). */
 const WATCH_ROLE = "redis-ha";
 
 /**
- * Returns the account, its roles and its bindings. Outside `namespace`, the account can only use its Lease, watch the
+ * Returns the account, its roles and its bindings. Outside `namespace`, the account can only use its Leases, watch the
  * nodes, and list the pods of redis-ha (handlers/other-handlers.ts).
  */
 export function separateAccount(namespace: string): KubeObject[] {
@@ -31,6 +31,7 @@ export function separateAccount(namespace: string): KubeObject[] {
   const rules = [
     rule("coordination.k8s.io", "leases", ["create"]),
     { ...rule("coordination.k8s.io", "leases", ["get", "list", "watch", "update"]), resourceNames: [handlersName(namespace)] },
+    { ...rule("coordination.k8s.io", "leases", ["get", "update", "delete"]), resourceNames: [inUseLeaseName(namespace)] },
     rule("", "pods", ["list"]),
   ];
   return [

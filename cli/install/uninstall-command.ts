@@ -1,4 +1,4 @@
-/** `redis-ha uninstall`: removes redis-ha, leaves every Redis running, and lists what stays. */
+/** `redis-ha uninstall`: removes redis-ha unless groups remain, leaves every Redis running, and lists what stays. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Command } from "commander";
 import { isNotFound } from "../../kube/error.ts";
@@ -6,6 +6,7 @@ import { PATH } from "../../kube/paths.ts";
 import { withLabels } from "../../kube/selector.ts";
 import type { KubeObject, Pod } from "../../kube/types.ts";
 import { LABEL, OWN_LABELS, otherServiceNames, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import { listed } from "../../model/text/short.ts";
 import { EXIT, Problem, runCommand } from "../exit.ts";
 import type { PrintedGroup } from "../status/printed.ts";
 import { readStatus } from "../status/read.ts";
@@ -13,11 +14,13 @@ import { onCluster, requireDefaultNamespace, type Target, type TargetFlags, with
 import { colorsFor, confirm, print, progress } from "../terminal.ts";
 import { manifests, objectsOf, pathOf } from "./manifests.ts";
 import { NAMESPACE_RULES } from "./namespace-rules.ts";
+import { remainingGroups } from "./remaining-groups.ts";
 import { listSeparateHandlers, objectsOfSeparate } from "./separate-handlers.ts";
 import { untilNotTerminating } from "./terminating-namespace.ts";
 
 interface Flags extends TargetFlags {
   yes?: boolean;
+  force?: boolean;
 }
 
 /** How long to wait for the pods of redis-ha to end, in ms. They still answer for some seconds after SIGTERM. */
@@ -28,10 +31,12 @@ const EVERY_MS = 300;
 export function uninstallCommand(): Command {
   return withCluster(new Command("uninstall"))
     .option("-y, --yes", "do not ask")
+    .option("--force", "also while groups remain, whose new pods then start as separate, empty servers")
     .action((flags: Flags) =>
       runCommand(async () => {
         requireDefaultNamespace(flags);
         return await onCluster(flags, async (target) => {
+          if (flags.force !== true) await refuseIfInUse(target);
           const groups = await progress("asking the handlers", readStatus({ ...target, namespace: undefined }));
           print(consequences(groups));
           if (flags.yes !== true && !(await confirm("Remove redis-ha?")))
@@ -43,6 +48,16 @@ export function uninstallCommand(): Command {
         });
       }),
     );
+}
+
+async function refuseIfInUse({ kube }: Target): Promise<void> {
+  const groups = await progress("looking for groups", remainingGroups(kube));
+  if (groups.length === 0) return;
+  throw new Problem(
+    `nothing was removed, because redis-ha still has groups: ${listed(groups)}. Without it, their new pods would start as separate, empty servers. ` +
+      'First delete their workloads, or turn them back into a plain Redis (docs/adoption.md, "Back"). To uninstall all the same, add --force',
+    EXIT.refused,
+  );
 }
 
 const BINDINGS_STAY =

@@ -23,3 +23,4 @@ resources:
   - handlers-policy.yaml
   - dedicated-policy.yaml
   - budget-names-policy.yaml
+  - in-use-policy.yaml

@@ -11,7 +11,15 @@ import { asYaml } from "../../cli/install/manifests.ts";
 import { CHOSEN_RULE, type NamespaceRule, POD_SECURITY_RULE } from "../../cli/install/namespace-rules.ts";
 import { separateAccount } from "../../cli/install/separate-account.ts";
 import { WEBHOOK_PORT } from "../../cli/serve/serve-command.ts";
-import { GROUPS_ROLE, HANDLERS_FOR, handlersAccount, NODE_AGENT, SCALE_ROLE, SYSTEM_NAMESPACE } from "../../model/names.ts";
+import {
+  GROUPS_ROLE,
+  HANDLERS_FOR,
+  handlersAccount,
+  inUseLeaseName,
+  NODE_AGENT,
+  SCALE_ROLE,
+  SYSTEM_NAMESPACE,
+} from "../../model/names.ts";
 import { EXPORTER } from "../../model/settings/exporter.ts";
 import { baseFiles } from "./base.ts";
 import { AKS_TERMS, FIND_AKS_TERMS, NETWORK_CHANGES, NETWORK_VARIABLES } from "./chart-managed.ts";
@@ -207,7 +215,7 @@ export function chartTemplates(): Template[] {
     .filter(({ name }) => !LEFT_OUT.includes(name))
     .map(({ name, text }) => ({ name, text: HEAD + withValues(name, text, CHANGES[name] ?? []) }));
   const refusals = [refusal(CHOSEN_RULE, IF_CHOSEN), refusal(POD_SECURITY_RULE, IF_POD_SECURITY)];
-  return [...base, separateHandlers(), monitoring(), networkPolicy(), nodeAgent(), ...refusals];
+  return [...base, separateHandlers(), uninstallHook(), monitoring(), networkPolicy(), nodeAgent(), ...refusals];
 }
 
 function withValues(name: string, text: string, changes: readonly Change[]): string {
@@ -257,6 +265,28 @@ function separateHandlers(): Template {
     "{{- end }}",
   ];
   return { name: "separate-handlers.yaml", text: `${HEAD}${lines.join("\n")}\n` };
+}
+
+/**
+ * Helm deletes the object of a hook before it creates it, and manifests/base/in-use-policy.yaml refuses that while groups remain.
+ * A Job that fails would leave the release in the state `uninstalling`, from which Helm does not upgrade.
+ */
+function uninstallHook(): Template {
+  const lease = (namespace: string | undefined): string => `---
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: ${inUseLeaseName(namespace)}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: redis-ha
+  annotations:
+    helm.sh/hook: pre-delete
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+`;
+  const ofSeparate = `{{- range $namespace := .Values.onlyNamespaces }}\n${lease("{{ $namespace }}")}{{- end }}\n`;
+  const text = `${HEAD}{{- if .Values.separateHandlers }}\n${ofSeparate}{{- else }}\n${lease(undefined)}{{- end }}\n`;
+  return { name: "uninstall-hook.yaml", text };
 }
 
 function nodeAgent(): Template {

@@ -38,7 +38,9 @@ const helmOf = async (major: 3 | 4, ...args: string[]): Promise<string> =>
 const helm = (...args: string[]): Promise<string> => helmOf(4, ...args);
 const rendered = (...args: string[]): Promise<KubeObject[]> => renderedBy(4, ...args);
 const renderedBy = async (major: 3 | 4, ...args: string[]): Promise<KubeObject[]> =>
-  parseAllDocuments(await helmOf(major, "template", "redis-ha", CHART, "-n", NAMESPACE, "--kube-version", "1.37.0", ...args))
+  parseAllDocuments(
+    await helmOf(major, "template", "redis-ha", CHART, "-n", NAMESPACE, "--kube-version", "1.37.0", "--no-hooks", ...args),
+  )
     .map((document) => document.toJS() as KubeObject | null)
     .filter((object) => object !== null);
 

@@ -51,7 +51,10 @@ export async function onCluster(name: string, chart: string): Promise<void> {
     });
 
     const before = (await group.pods()).map(({ metadata }) => metadata?.uid).toSorted();
-    await helm("uninstall", "redis-ha", "--wait", "--timeout", "120s");
+    const refusal = await helm("uninstall", "redis-ha").catch(String);
+    check(refusal?.includes(`still has groups: ${SPACE}/cache`) === true, "the group stops the removal");
+    await helm("upgrade", "redis-ha", chart, "--reuse-values");
+    await helm("uninstall", "redis-ha", "--no-hooks", "--wait", "--timeout", "120s");
     await group.ready(EXPECTED);
     const after = (await group.pods()).map(({ metadata }) => metadata?.uid).toSorted();
     check(JSON.stringify(before) === JSON.stringify(after), "the same pods run after the removal");

@@ -25,6 +25,7 @@ const KNOWN = [
   "redis-ha-evictions",
   "redis-ha-handlers",
   "redis-ha-handlers-objects",
+  "redis-ha-in-use",
   "redis-ha-node-agent",
   "redis-ha-pod-security",
   "redis-ha-priority-class",

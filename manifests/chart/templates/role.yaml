@@ -16,3 +16,8 @@ rules:
     resources: [leases]
     resourceNames: [redis-ha-handlers]
     verbs: [get, list, watch, update]
+  # This Lease exists while groups remain (in-use-policy.yaml).
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [redis-ha-handlers.groups]
+    verbs: [get, update, delete]

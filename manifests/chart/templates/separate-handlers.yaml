@@ -38,6 +38,16 @@ rules:
     resourceNames:
       - redis-ha-handlers-{{ $namespace }}
   - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - get
+      - update
+      - delete
+    resourceNames:
+      - redis-ha-handlers-{{ $namespace }}.groups
+  - apiGroups:
       - ""
     resources:
       - pods

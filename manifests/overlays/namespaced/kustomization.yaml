@@ -206,6 +206,21 @@ patches:
     patch: |-
       - {op: replace, path: /metadata/name, value: redis-ha-team-a}
       - {op: replace, path: /spec/policyName, value: redis-ha-team-a}
+  # This policy stops an uninstallation while groups remain. Rename it, and limit it to this namespace.
+  - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-in-use }
+    options:
+      allowNameChange: true
+    patch: |-
+      - {op: replace, path: /metadata/name, value: redis-ha-in-use-team-a}
+      - op: add
+        path: /spec/matchConstraints/namespaceSelector
+        value: {matchLabels: {kubernetes.io/metadata.name: team-a}}
+  - target: { kind: ValidatingAdmissionPolicyBinding, name: redis-ha-in-use }
+    options:
+      allowNameChange: true
+    patch: |-
+      - {op: replace, path: /metadata/name, value: redis-ha-in-use-team-a}
+      - {op: replace, path: /spec/policyName, value: redis-ha-in-use-team-a}
   # These policies restrict the ServiceAccounts of redis-ha. Rename them, and match the accounts in this namespace.
   - target: { kind: ValidatingAdmissionPolicy, name: redis-ha-account }
     options:

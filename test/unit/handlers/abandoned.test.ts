@@ -102,6 +102,7 @@ test("an outsider runs, is not terminating, and has no key of redis-ha", () => {
 describe("watchAbandoned", () => {
   let api: FakeApi;
   let wake = (): void => undefined;
+  let remaining = (): string[] => [];
   let stop: (() => Promise<void>) | undefined;
   beforeEach(async () => {
     api = await startFakeApi();
@@ -117,7 +118,7 @@ describe("watchAbandoned", () => {
 
   function start({ pods = [] as Pod[], leading = true, withoutPodsMs = 0, everyMs = 20 } = {}): Occurrence[] {
     const reports: Occurrence[] = [];
-    ({ stop, wake } = watchAbandoned({
+    ({ stop, wake, remaining } = watchAbandoned({
       kube: api.kube,
       reporter: { report: (occurrence) => void reports.push(occurrence) },
       log: silentLog(),
@@ -140,6 +141,20 @@ describe("watchAbandoned", () => {
   const injected = (phase: string): Pod => ({
     metadata: { name: "x", namespace: "shop", labels: { "redis-ha.io/cluster": "cache" } },
     status: { phase },
+  });
+
+  test("a group without pods remains for as long as its workload names it", async () => {
+    const workload = PATH.deployments("shop", "legacy");
+    api.put(path, service() as never);
+    api.put(workload, deployment({}, { annotations: { "redis-ha.io/cluster": "cache" } }) as never);
+    const pods: Pod[] = [];
+    start({ pods });
+    await vi.waitUntil(() => api.seen.filter((line) => line.includes(workload)).length > 1);
+    expect(remaining()).toEqual(["shop/cache"]);
+    api.drop(workload);
+    await vi.waitFor(() => expect(remaining()).toEqual([]));
+    pods.push(injected("Running"));
+    expect(remaining()).toEqual(["shop/cache"]);
   });
 
   test("the outsiders of earlier pages are not kept in memory, because each can have a megabyte", async () => {

@@ -177,7 +177,8 @@ describe("RBAC", () => {
   test("grants no wildcard, no escalation, and no reading of all Secrets", () => {
     for (const { resources, verbs, resourceNames } of [...rules("ClusterRole"), ...rules("Role")]) {
       expect([...(resources ?? []), ...verbs]).not.toContain("*");
-      for (const verb of ["delete", "deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
+      for (const verb of ["deletecollection", "escalate", "impersonate"]) expect(verbs).not.toContain(verb);
+      if (verbs.includes("delete")) expect([resources, resourceNames]).toEqual([["leases"], ["redis-ha-handlers.groups"]]);
       if (resources?.includes("endpointslices")) expect(["list", "watch"]).toEqual(expect.arrayContaining(verbs));
       if (verbs.includes("bind")) expect(resourceNames).toEqual(["redis-ha-secrets", "redis-ha-claims"]);
       if (resources?.includes("secrets") && !resourceNames) expect(verbs).not.toContain("list");
@@ -221,7 +222,7 @@ function resourceOf(name: keyof typeof PATH): string {
 }
 
 test("separate handlers have the same rights for their Lease as the shared handlers", () => {
-  const shared = parse(text("manifests/base/role.yaml").replace(DEPLOYMENT.handlers, handlersName("shop"))) as V1Role;
+  const shared = parse(text("manifests/base/role.yaml").replaceAll(DEPLOYMENT.handlers, handlersName("shop"))) as V1Role;
   const separate = separateAccount("shop").find(({ kind }) => kind === "Role") as V1Role;
   expect(separate.rules?.filter(({ resources }) => resources?.includes("leases"))).toEqual(shared.rules);
 });
