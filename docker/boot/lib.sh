@@ -142,8 +142,11 @@ find_cli() { real_program redis-cli || real_program valkey-cli; }
 
 HA_CLI=$(find_cli) || HA_CLI=
 
-# TLS options of redis-cli or valkey-cli. These tools do not verify host names, so they can connect to an IP address.
-# They send the pod's certificate if a server requires a client certificate.
+# True for the redis-cli of Redis 8.12 and later, which refuses a certificate that lacks the address of the server.
+cli_checks_names() { [ -n "$HA_CLI" ] && "$HA_CLI" --no-verify-hostname --version >/dev/null 2>&1; }
+
+# TLS options of redis-cli or valkey-cli. The scripts connect to IP addresses, so they verify only the certificate chain,
+# as replicas do. They send the pod's certificate if a server requires a client certificate.
 HA_CLI_TLS=
 use_tls() {
   # Each container has its own file of trusted CAs (see the function `trust` in tls.sh). HA_PART is `sentinel` in the
@@ -151,6 +154,7 @@ use_tls() {
   authority=$HA_HOME/${HA_PART:-redis}/ca.crt
   [ -r "$authority" ] || authority=$HA_TLS/ca.crt
   HA_CLI_TLS="--tls --cacert $authority --cert $HA_TLS/tls.crt --key $HA_TLS/tls.key"
+  if cli_checks_names; then HA_CLI_TLS="$HA_CLI_TLS --no-verify-hostname"; fi
 }
 [ -z "$HA_TLS" ] || use_tls
 
