@@ -27,6 +27,7 @@ const HELP: readonly (readonly [RegExp, Advice])[] = [
   [/FailedMount|FailedAttachVolume/, ADVICE.correctVolume()],
   [/FailedCreatePodSandBox|NetworkNotReady/, ADVICE.checkNodeNetwork()],
   [/Create\w*Error|RunContainerError|StartError/, ADVICE.correctContainer()],
+  [/redis-ha: the client fails/, ADVICE.checkClientOfImage()],
   // The probes that redis-ha adds only connect. They fail in this way if the server hangs, and then no probe needs a change.
   [/probe failed: dial tcp \S+ i\/o timeout/, ADVICE.findWhatBlocks()],
   [/probe (failed|errored)|failed \w+ probe/i, ADVICE.correctProbe()],

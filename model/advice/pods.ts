@@ -48,6 +48,9 @@ export const ON_PODS = {
   correctVolume: change(() => "correct the volume in the pod template, or check its storage driver"),
   correctContainer: change(() => "correct the container's command, environment or securityContext"),
   correctProbe: change(() => "correct the probe's port, command, password or TLS options, or raise its timeoutSeconds"),
+  checkClientOfImage: look(
+    () => "check the redis-cli or valkey-cli of the image, and with TLS the certificate. The preStop hook needs that client too",
+  ),
   bringNodeBack: change(() => "bring the node back, or delete the node if it is gone for good"),
   checkNodeNetwork: look(() => "check the network plugin and the container runtime of the node"),
   checkReadinessGate: look(() => "check the controller that sets this readiness gate"),

@@ -106,7 +106,11 @@ export const ROLL_OUT = {
 export const CAUSES = {
   /** A pod or an adoption without progress for this long is reported. The messages call it "a minute". */
   stallMs: 60_000,
-  /** The same for a save or a rewrite that runs. It reports only after each 1,024 keys, however large, and not in its last fsync. */
+  /** From this time on, the Events of a pod are read whose server works but whose container is not ready. */
+  probeMs: 15_000,
+  /** How often they are read again, until `stallMs` has passed. */
+  probeReadMs: 5000,
+  /** Like `stallMs`, for a save or a rewrite that runs. It reports only after each 1,024 keys, however large, and not in its last fsync. */
   forkStallMs: 300_000,
   /** How long the status shows a single occurrence, such as a kill. */
   shownMs: 900_000,

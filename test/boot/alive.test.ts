@@ -1,5 +1,8 @@
 /** A user's livenessProbe must not restart a server that replies. */
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { OWN_PROBE_FAULT } from "../../handlers/decide/diagnosis/stalls.ts";
 import { REDIS_PORT } from "../../model/names.ts";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import { Sandbox } from "./sandbox.ts";
@@ -47,3 +50,15 @@ test.concurrent.for(SUPPORTED)(
     expect(await pod.redis.log(), "still loading").not.toContain("DB loaded from disk");
   },
 );
+
+test.concurrent("a failed probe tells a server that is absent from a client that fails", async ({ onTestFinished }) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  const output = (): Promise<string> => readFile(join(pod.home, "probe.log"), "utf8");
+  expect(await pod.probe()).toBe(1);
+  expect(await output()).toMatch(/^redis-ha: no reply on port 6379: .*Connection refused/);
+  await sandbox.fake("redis-cli", "echo 'certificate verify failed' >&2; exit 1");
+  expect(await pod.probe()).toBe(1);
+  expect(await output()).toContain(`${OWN_PROBE_FAULT}certificate verify failed`);
+});

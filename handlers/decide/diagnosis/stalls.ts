@@ -32,6 +32,9 @@ const WAITS: ReadonlySet<Reason> = new Set([
 /** In an outage, these Warnings say what to do about servers that do not answer. */
 const OF_OUTAGE: ReadonlySet<Reason> = new Set([REASON.QuorumLost, REASON.WaitingForLastMaster]);
 
+/** With these words docker/boot/alive quotes an error of the image's client. A server that only starts slowly causes none. */
+export const OWN_PROBE_FAULT = "redis-ha: the client fails: ";
+
 interface Cause {
   /** stays the same while the cause does, even if the words change */
   readonly kind: string;
@@ -46,9 +49,10 @@ export const stalls: Policy = (context) => {
   // A pod that has finished its work has no progress any more, so the wait must remember when that last got on.
   const movedAt = [...progress.values()].map(({ at }) => at);
   const waitingSince = wait && Math.max(memory.waitingSince ?? facts.at, deliberateUntil(context, wait), ...movedAt);
-  const standing = facts.members.filter(({ pod }) => {
+  const standing = facts.members.filter((member) => {
+    const { pod } = member;
     const own = progress.get(pod.uid);
-    return own !== undefined && (lacksImage(pod) || facts.at >= podStallsAt(pod, own));
+    return own !== undefined && (lacksImage(pod) || failsOwnProbe(facts, member) || facts.at >= podStallsAt(pod, own));
   });
   const waitStallsAt = Math.max(
     ...[{ at: waitingSince ?? facts.at }, ...progress.values()].map(stallsAt),
@@ -65,6 +69,19 @@ export const stalls: Policy = (context) => {
     memory: { progress: progress.size === 0 ? undefined : progress, waitingSince, stall },
   };
 };
+
+/** Whether the pod's server works, but its container has not become ready in the time that our probes need. */
+export const mayFailOwnProbe = (member: MemberFact, at: number, own: PodProgress | undefined): boolean =>
+  own !== undefined &&
+  at - own.at >= CAUSES.probeMs &&
+  ownRedis(member) !== undefined &&
+  obstacleOf(member)?.reason === "ContainersNotReady";
+
+function failsOwnProbe({ podEvents }: GroupFacts, member: MemberFact): boolean {
+  const event = podEvents?.get(member.pod.uid);
+  const isUnready = obstacleOf(member)?.reason === "ContainersNotReady";
+  return isUnready && typeof event === "object" && event.message.includes(OWN_PROBE_FAULT);
+}
 
 const probeDelayMs = ({ obstacle, firstProbeMs = 0 }: PodFact): number =>
   obstacle?.reason === "ContainersNotReady" ? firstProbeMs : 0;
@@ -141,12 +158,17 @@ function ofPods(
   const { kind, words, help } = knownCause(context, member, seen.kind) ?? seen;
   const more = standing.length > 1 ? ` (and ${standing.length - 1} more)` : "";
   const during = facts.outsiders.length > 0 ? `${moveOfData(context)} waits: ` : "";
-  const fault = lacksImage(pod) ? "cannot start" : "has made no progress for a minute";
+  const fault = faultOf(facts, member);
   return {
     message: withHelp(`${during}pod ${pod.name}${more} ${fault}: ${words}`, help),
     subject: `${pod.uid} ${kind}`,
     seenAt: facts.at,
   };
+}
+
+function faultOf(facts: GroupFacts, member: MemberFact): string {
+  if (lacksImage(member.pod)) return "cannot start";
+  return failsOwnProbe(facts, member) ? "fails the probe of redis-ha" : "has made no progress for a minute";
 }
 
 /** The cause behind a symptom of this kind, if another message has it. */

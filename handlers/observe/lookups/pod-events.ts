@@ -10,7 +10,7 @@ import type { Memory } from "../../../model/memory.ts";
 import type { Obstacle } from "../../../model/status/causes.ts";
 import { CAUSES } from "../../../model/timing.ts";
 import { mayBeProbe, restartByKubelet } from "../../decide/diagnosis/kills.ts";
-import { VAGUE } from "../../decide/diagnosis/stalls.ts";
+import { mayFailOwnProbe, VAGUE } from "../../decide/diagnosis/stalls.ts";
 import type { GroupOptions } from "../source.ts";
 import { quoted } from "../watch/kubelet-words.ts";
 import { LookupOfEach, type Need, ONCE } from "./lookup.ts";
@@ -30,9 +30,14 @@ export function lookUpPodEvents(options: Options): (facts: GroupFacts, memory: M
   const lookups = new LookupOfEach<Obstacle | undefined>("the Events of a pod", options.log);
   return (facts, memory) => {
     const needs = new Map<string, Need<Obstacle | undefined>>();
-    for (const { pod } of facts.members) {
-      const about = needs.size < MAX.pods ? occasion(pod, facts, memory) : undefined;
+    for (const member of facts.members) {
+      if (needs.size >= MAX.pods) break;
+      const { pod } = member;
+      const about = occasion(pod, facts, memory);
       if (about !== undefined) needs.set(pod.uid, needOf(options, pod, about));
+      // The occasion is the same as after a minute, so the answer then stays.
+      else if (mayFailOwnProbe(member, facts.at, memory.progress?.get(pod.uid)))
+        needs.set(pod.uid, { ...needOf(options, pod, "ContainersNotReady"), maxAgeMs: CAUSES.probeReadMs });
     }
     const answers = lookups.of(needs);
     if (answers.size === 0) return undefined;

@@ -6,6 +6,7 @@ import { printedGroup } from "../../../cli/status/read.ts";
 import { renderGroup, renderList } from "../../../cli/status/render.ts";
 import { PLAIN } from "../../../cli/terminal.ts";
 import { decide } from "../../../handlers/decide/decide.ts";
+import { mayFailOwnProbe } from "../../../handlers/decide/diagnosis/stalls.ts";
 import { RESTARTS_TO_LOAD } from "../../../handlers/decide/rules/deferred-load.ts";
 import { causeIn } from "../../../handlers/observe/lookups/pod-events.ts";
 import { redisFact } from "../../../handlers/observe/servers/replies.ts";
@@ -136,6 +137,43 @@ describe("a stall", () => {
     const more = { masterService: expand({ service: {} }).masterService };
     const late = one(/Stalled: the adoption.*refuses the group's password/);
     expect(warningsOf({ ...round, more }, { ...round, more, at: "60s" })).toEqual([[], late]);
+  });
+
+  test.each([
+    [
+      "redis-ha: the client fails: IP address mismatch",
+      {},
+      "degraded",
+      one(/c fails the probe of redis-ha: .*IP address mismatch.*redis-cli/),
+    ],
+    ["redis-ha: no reply on port 6379: Connection refused", {}, "ok", []],
+    ["redis-ha: the client fails: IP address mismatch", COPYING, "ok", []],
+  ])(
+    "our own probe is reported at once only if the client fails beside a server that works: %#",
+    (output, more, state, warned) => {
+      const round = { ...more, status: container({ state: { running: {} } }) };
+      const uid = expand(HEALTHY).members.at(-1)?.pod.uid ?? "";
+      const podEvents = new Map([[uid, { reason: "Unhealthy", message: `Startup probe failed: ${output}` }]]);
+      const [, last] = play(round, { ...round, at: "25s", more: { podEvents } });
+      expect([last?.plan.state, last?.warnings]).toEqual([state, warned]);
+    },
+  );
+
+  test("the Events are read early only for a container that stays unready beside a server that works", () => {
+    const isRead = (more: Round, at: string): boolean => {
+      const round = { status: container({ state: { running: {} } }), ...more };
+      const [, last] = play(round, { ...round, at });
+      return (
+        last?.facts.members.some((one) => mayFailOwnProbe(one, last.facts.at, last.plan.memory.progress?.get(one.pod.uid))) ??
+        false
+      );
+    };
+    expect([isRead({}, "14s"), isRead({}, "15s"), isRead(UNSTARTED, "30s"), isRead(COPYING, "30s")]).toEqual([
+      false,
+      true,
+      false,
+      false,
+    ]);
   });
 
   test("a probe that fails only because the replica has no data is not blamed", () => {
