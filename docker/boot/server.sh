@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Runs instead of redis-server or valkey-server: makes the configuration, starts the watcher (watch.sh), and then
-# executes the real server. The server never starts as a master, whatever the configuration, the arguments, the data or
+# Continues arguments.sh, which runs instead of the server: makes the configuration, starts the watcher (watch.sh), and
+# then executes the real server. The server never starts as a master, whatever the configuration, the arguments, the data or
 # the sentinels say. A restarted server may have lost data, and its replicas would copy that loss.
 # shellcheck source=lib.sh
 . "${REDIS_HA_HOME:-/redis-ha}/bin/lib.sh"
@@ -57,17 +57,7 @@
 # shellcheck source=watch.sh
 . "$HA_BIN/watch.sh"
 
-server=${REDIS_HA_SERVER:-$(real_program "$HA_SERVER_NAME")} || die "$HA_SERVER_NAME is not in PATH"
-PATH=$HA_PATH
-export PATH
-
-case ${1:-} in
--v | --version | -h | --help | --test-memory | --check-system) exec "$server" "$@" ;;
-esac
-for word in "$@"; do
-  [ "$word" != --sentinel ] || exec "$server" "$@"
-done
-
+server=$REDIS_HA_SERVER
 version=$("$server" --version)
 case $version in Redis*) is_valkey=no ;; *) is_valkey=yes ;; esac
 version=${version#*v=}
@@ -83,46 +73,11 @@ folder=$HA_HOME/redis
 conf=$folder/redis.conf
 mask=$(umask)
 umask 077
-[ -d "$folder" ] || mkdir -p "$folder" || die "cannot make $folder"
+# The user's configuration, from arguments.sh.
 draft=$folder/.user.conf
 final=$folder/.redis.conf
-rm -f "$draft" "$final" "$folder/started" "$folder/watched" "$folder/working" "$folder/awaits-repair" "$folder/awaits-master"
-# Not `:`, because a failed redirection of a special built-in ends the shell before the message.
-true >"$draft" || die "cannot write to $folder as user $(id -u): is the volume mounted read-only?"
-# This marker file tells check_start in bin/redis that the server starts through server.sh.
-: >"$folder/started"
+rm -f "$final" "$folder/watched" "$folder/working" "$folder/awaits-repair" "$folder/awaits-master"
 begin_tls
-
-# Copy the user's configuration to $draft in the order in which Redis reads it: file, standard input, then options.
-input=no
-case ${1:--} in
--*) ;;
-*)
-  cat -- "$1" >>"$draft" || die "cannot read the configuration file $1 (as user $(id -u))"
-  echo >>"$draft"
-  shift
-  first_is_file=yes
-  ;;
-esac
-if [ $# -gt 0 ]; then
-  count=$#
-  position=0
-  while [ $position -lt $count ]; do
-    word=$1
-    shift
-    position=$((position + 1))
-    if [ "$word" = - ] && { [ $position -eq $count ] || { [ $position -eq 1 ] && [ "${first_is_file:-no}" = no ]; }; }; then
-      input=yes
-    else
-      set -- "$@" "$word"
-    fi
-  done
-fi
-if [ $input = yes ]; then
-  cat >>"$draft"
-  echo >>"$draft"
-fi
-options_to_lines "$@" >>"$draft"
 
 user_settings=$(settings "$draft")
 # Settings from CONFIG SET survive a roll-out only between pods with the same checksum of the user's settings. Earlier
@@ -212,7 +167,7 @@ while [ -n "${REDIS_HA_START_CHECK:-}" ] && [ $tries -lt 150 ] && grep -qs "^PPi
   tries=$((tries + 1))
   blink
 done
-unset HA_SERVER_NAME REDIS_HA_SERVER REDIS_HA_START_CHECK
+unset REDIS_HA_SERVER REDIS_HA_START_CHECK
 # With --include the server has no configuration file of its own, so it refuses CONFIG REWRITE. That command would
 # answer OK and write a file that the next start replaces.
 exec "$server" --include "$conf"

@@ -2,22 +2,18 @@
  * Tests how the boot script treats a container's command and arguments. The server must start with the user's settings,
  * and always as a replica (law 1 in docs/architecture.md). If the script refuses the start, it must say why.
  */
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { PLACEHOLDER } from "../../model/names.ts";
 import { parseBootReport } from "../../model/servers/boot-report.ts";
-import { type ServerBinary, serverBinaries } from "../servers/install.ts";
+import type { ServerBinary } from "../servers/install.ts";
+import { serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";
 import type { Variables } from "./running.ts";
 import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
 import { FEW_COMMANDS, START_COMMANDS, type StartCommand } from "./start-commands.ts";
 import { until } from "./wait.ts";
-
-let servers: readonly ServerBinary[] = [];
-beforeAll(async () => {
-  servers = await serverBinaries();
-});
 
 /** Runs one start command in its own pod and checks the server. */
 async function check(sandbox: Sandbox, command: StartCommand): Promise<void> {
@@ -86,23 +82,31 @@ async function all(binary: ServerBinary, shell: Shell, commands: readonly StartC
 }
 
 describe("every way to start a server", () => {
-  test("redis 7.0, dash", () => all(server("redis", "7.0"), "dash", START_COMMANDS));
-  test("redis 7.0, busybox ash", () => all(server("redis", "7.0"), "ash", START_COMMANDS));
-  test("redis 8.0", () => all(server("redis", "8.0"), "dash", FEW_COMMANDS));
-  test("valkey 8.1", () => all(server("valkey", "8."), "dash", FEW_COMMANDS));
-  test("valkey 9", () => all(server("valkey", "9."), "ash", FEW_COMMANDS));
+  test("redis 7.0, dash", async () => all(await serverBinary("redis 7.0"), "dash", START_COMMANDS));
+  test("redis 7.0, busybox ash", async () => all(await serverBinary("redis 7.0"), "ash", START_COMMANDS));
+  test("redis 8.0", async () => all(await serverBinary("redis 8.0"), "dash", FEW_COMMANDS));
+  test("valkey 8.1", async () => all(await serverBinary("valkey 8."), "dash", FEW_COMMANDS));
+  test("valkey 9", async () => all(await serverBinary("valkey 9."), "ash", FEW_COMMANDS));
 });
 
-function server(name: string, version: string): ServerBinary {
-  const found = servers.find((candidate) => candidate.name === name && candidate.version.startsWith(version));
-  if (found === undefined) throw new Error(`no ${name} ${version}`);
-  return found;
-}
+test("no process beside the server keeps its arguments, which may have passwords", async ({ onTestFinished }) => {
+  const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
+  onTestFinished(() => sandbox.close());
+  const pod = await sandbox.pod();
+  const secret = `secret-of-${pod.ip}`;
+  pod.startRedis(["--requirepass", secret, "--user", "reader", "on", `>${secret}`]);
+  await pod.up();
+  await until("the watcher", async () => (await pod.redis.log()).includes("waiting: "));
+  const processes = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
+  const lines = await Promise.all(processes.map((pid) => readFile(`/proc/${pid}/cmdline`, "utf8").catch(() => "")));
+  expect(lines.filter((line) => line.includes(pod.home))).not.toEqual([]);
+  expect(lines.filter((line) => line.includes(secret))).toEqual([]);
+});
 
 describe("what is refused or passed through", () => {
   let sandbox: Sandbox;
   beforeAll(async () => {
-    sandbox = await Sandbox.make(server("redis", "7.0"));
+    sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
   });
   afterAll(() => sandbox.close());
 
@@ -215,7 +219,7 @@ describe("data of an earlier run", () => {
   ])(
     "%s: still a replica after a restart, the report describes the files, and the data is there when it becomes master",
     async (kind, words) => {
-      const sandbox = await Sandbox.make(server("redis", "7.0"));
+      const sandbox = await Sandbox.make(await serverBinary("redis 7.0"));
       try {
         const pod = await sandbox.pod();
         pod.startRedis(words);
