@@ -42,6 +42,33 @@ copy_lines() {
   [ -n "$value" ] || [ "$major" -ge 7 ] || echo "repl-diskless-sync yes"
 }
 
+# Prints how many times a client has asked the server to save, or nothing without an answer.
+saves_by_hand() {
+  own info commandstats | awk -F '[=,]' '/^# / { answers = 1 } /^cmdstat_(bg)?save:/ { sum += $2 } END { if (answers) print sum + 0 }'
+}
+
+# keep_saved_snapshot: once a client has saved, a full sync no longer leaves the folder empty. That is the rule of
+# choose_copy_handling for a file that is there at the start. Call it for a master, or for a connected replica.
+keep_saved_snapshot() {
+  [ "$drops_copies" = yes ] || return 0
+  setting rdb-del-sync-files
+  [ -z "$value" ] || return 0
+  saves=$(saves_by_hand) master_link=$(own client list type master | cut -d ' ' -f 1)
+  [ -n "$saves" ] || return 0
+  is_there=no
+  if [ "$(info_value persistence rdb_bgsave_in_progress "$HA_LOCAL" "$HA_PORT")" = 1 ] || [ -e "$rdb" ]; then is_there=yes; fi
+  # If the file is gone already, the user has taken it away, unless the server has got a new link to a master since the last round.
+  if [ "$saves" -le "${known_saves:-0}" ] || { [ $is_there = no ] && [ "${master_link:-${known_link:-}}" = "${known_link:-}" ]; }; then
+    known_saves=$saves known_link=$master_link
+    return 0
+  fi
+  [ "$(own config set rdb-del-sync-files no)" = OK ] || return 0
+  drops_copies=no
+  rm -f "$(copy_link)"
+  [ $is_there = yes ] || own bgsave >/dev/null
+  log "a client has saved $rdb. It is loaded at each start, and each full sync renews it. To keep no data on disk, delete the file and restart the pod"
+}
+
 # track_copy STATE: gives the file of a running copy its second name, which proves at the next start that nobody has
 # saved this file. STATE is the state of the replica's link, and is empty for a master.
 track_copy() {

@@ -24,6 +24,7 @@ rest() {
   longest_s=$HA_LONGEST_REST_S period_s=${round_s:-$HA_ROUND_S}
   set -- 'info replication' 'config get min-replicas-to-write' 'config get min-replicas-max-lag' 'config get proc-title-template'
   if has_claims; then period_s=$HA_SHORT_ROUND_S; fi
+  [ "${drops_copies:-no}" = no ] || set -- "$@" 'info persistence' 'client list type master'
   set -- "$(questions_to "$HA_PORT" "$@")"
   # This file ends with the guard.
   [ -z "${guard_pid:-}" ] || set -- "$@" "/proc/$guard_pid/cmdline"

@@ -426,6 +426,7 @@ as_syncing_replica() {
 as_connected_replica() {
   settle "this server follows $1:$2, the master of $HA_NAME" "$1" "$2"
   track_files_as_replica || rest_s=1
+  keep_saved_snapshot
   protect_writes slave
 }
 
@@ -433,6 +434,7 @@ as_master() {
   round_s=$HA_SHORT_ROUND_S
   settle "this server is the master of $HA_NAME"
   [ -e "$HA_HOME/redis/stopping" ] || track_files_as_master
+  keep_saved_snapshot
   protect_writes master
 }
 

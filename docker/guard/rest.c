@@ -25,6 +25,9 @@ static const struct field {
     {"\nmaster_port:", "\n"},
     {"\nmaster_link_status:", "\n"},
     {":ip=", ",offset="},
+    /* INFO persistence, and CLIENT LIST of the master's link (copy-file.sh) */
+    {"\nrdb_last_save_time:", "\n"},
+    {"\nid=", " addr="},
     /* CONFIG GET */
     {"min-replicas-to-write\n", "\n"},
     {"min-replicas-max-lag\n", "\n"},

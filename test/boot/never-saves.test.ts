@@ -1,5 +1,6 @@
 /** A server that never saves keeps no file of a full copy, so a restart cannot bring deleted keys back. */
-import { readdir } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
 import { SUPPORTED, serverBinary } from "../servers/supported.ts";
 import type { Pod } from "./pod.ts";
@@ -38,6 +39,8 @@ async function crashAndStart(pod: Pod): Promise<void> {
 }
 
 const keysOf = async (pod: Pod): Promise<number> => Number(/keys=(\d+)/.exec((await pod.info("keyspace")).db0 ?? "")?.[1] ?? 0);
+const untilLogged = (pod: Pod, text: string): Promise<boolean> =>
+  until(text, async () => (await pod.redis.log()).includes(text), 60_000);
 const untilNoFiles = (pod: Pod): Promise<boolean> => until("an empty folder", async () => (await readdir(pod.data)).length === 0);
 
 /** Writes keys that are too large for the buffers, so that a delay for each key slows a copy down. */
@@ -106,4 +109,40 @@ test.concurrent.for([
   await start(replica, args);
   await copy(replica, master);
   expect(await readdir(replica.data)).toEqual(["dump.rdb"]);
+});
+
+test.concurrent.for(["at once", "later"])(
+  "a full sync %s after SAVE leaves a snapshot, which a restart loads",
+  async (when, context) => {
+    const [master, pod] = await masterAndPod(context, "redis 7.0");
+    // With this variable, the watcher of a new master rests at once.
+    pod.startRedis(NEVER_SAVES, { env: { REDIS_HA_MIN_REPLICAS_TO_WRITE: "0" } });
+    await pod.up();
+    await pod.call("replicaof", "no", "one");
+    await untilLogged(pod, "this server is the master");
+    // LASTSAVE counts whole seconds.
+    await until("the next second", async () => Number((await pod.info("server")).uptime_in_seconds) > 4);
+    await pod.call("save");
+    if (when === "later") await untilLogged(pod, "a client has saved");
+    await copy(pod, master);
+    await untilLogged(pod, "a client has saved");
+    await until("the snapshot", async () => (await readdir(pod.data)).join() === "dump.rdb");
+    await crashAndStart(pod);
+    expect(await keysOf(pod)).toBe(1);
+  },
+);
+
+test.concurrent("a snapshot that a backup script has taken away does not come back", async (context) => {
+  const [, pod] = await masterAndPod(context, "redis 7.0");
+  await start(pod);
+  // The watcher looks only at a server that has a role, so it sees the save and the removal together.
+  await pod.call("config", "set", "replica-serve-stale-data", "yes");
+  expect(await pod.call("save")).toEqual(["OK"]);
+  await rm(join(pod.data, "dump.rdb"));
+  await pod.call("replicaof", "no", "one");
+  const looks = async (): Promise<number> =>
+    Number(/\d+/.exec((await pod.info("commandstats"))["cmdstat_client|list"] ?? "")?.[0]);
+  await until("two rounds of the watcher", async () => (await looks()) >= 2);
+  expect(await pod.config("rdb-del-sync-files")).toEqual({ "rdb-del-sync-files": "yes" });
+  expect(await readdir(pod.data)).toEqual([]);
 });
