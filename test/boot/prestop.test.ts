@@ -3,6 +3,8 @@ import { readFile } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, type TestContext, test } from "vitest";
+import { AWAITED_PARAMETER, STOP_PARAMETER } from "../../handlers/decide/rules/stopping.ts";
+import { ENV } from "../../model/names.ts";
 import { PROXIES, TRANSFER } from "../../model/timing.ts";
 import { sandboxOf } from "./crashed-pod.ts";
 import { startPair, untilKnown } from "./pair.ts";
@@ -266,4 +268,45 @@ test.concurrent("preStop follows a replica that is promoted while the hold of it
   const { log } = await hook;
   handlers.destroy();
   expect(log).toContain(`${replica.ip}:6379 is the master`);
+});
+
+test.concurrent.for([
+  ["the handlers tell of a new pod", true, "1", "still the master after"],
+  ["the handlers tell of none", true, "0", "has no replica, so there is no switchover"],
+  ["no handlers are there to tell", false, "0", "still the master after"],
+] as const)("the other pods end after the master's hook has begun, and %s", async ([, hasHandlers, told, end], context) => {
+  const sandbox = await newSandbox(context);
+  const [master, replica] = await startPair(sandbox);
+  const handlers = hasHandlers ? await connectAsHandlers(master) : undefined;
+  context.onTestFinished(() => void handlers?.destroy());
+  await master.call("config", "set", AWAITED_PARAMETER, told);
+  // The replica must not take over meanwhile.
+  for (const pod of [master, replica]) pod.sentinel.kill();
+  const hook = master.preStop({ REDIS_HA_GRACE_S: "22", REDIS_HA_PRESTOP_HANDLERS_S: "1" });
+  await until("the hook", async () => (await master.config(STOP_PARAMETER))[STOP_PARAMETER] === "1");
+  replica.kill();
+  await sandbox.publish([master]);
+  expect((await hook).log).toContain(end);
+});
+
+test.concurrent("after CONFIG SET requirepass, preStop hands over with the password that the sentinel has got", async (context) => {
+  const pods = await startPair(await newSandbox(context));
+  const [master, replica] = pods;
+  await untilKnown(master, replica);
+  for (const pod of pods) await pod.seesElectable();
+  // The pod's variable has the former password, and servers and sentinels have the new one, as the handlers leave them.
+  const { log } = await master.preStop({ [ENV.password]: "former", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  expect(await replica.role(), log).toBe("master");
+});
+
+test.concurrent.for([
+  ["without a volume waits as long as it may", "", "still the master after 11 s"],
+  ["with a volume leaves time for the final save", "/data", "ends in time for its final save"],
+] as const)("preStop that cannot find the server's password %s", async ([, claims, end], context) => {
+  const master = await (await newSandbox(context)).pod();
+  master.startRedis([]);
+  await master.up();
+  await master.call("replicaof", "no", "one");
+  await master.call("config", "set", "requirepass", "new");
+  expect((await master.preStop({ REDIS_HA_GRACE_S: "16", REDIS_HA_CLAIM_PATHS: claims })).log).toContain(end);
 });

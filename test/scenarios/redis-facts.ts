@@ -63,6 +63,7 @@ export function redisOf(
     "min-replicas-to-write": words.text("min") ?? group.min,
     ...(words.text("fsync") !== undefined && { appendfsync: words.text("fsync") ?? "" }),
     "min-replicas-max-lag": words.text("lag") ?? group.lag,
+    ...(words.has("awaits-pod") && { "cluster-announce-port": "1" }),
     ...(words.text("masteruser") !== undefined && { masteruser: words.text("masteruser") === "default" ? "default" : "" }),
   };
   const settings = words.text("set");

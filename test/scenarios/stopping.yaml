@@ -43,3 +43,34 @@ the hold of the preStop hook stays although no pod is deleted:
     - at: 62s
       redis: { a: master 1000 stopping called-off }
       plan: [configure a cluster-announce-bus-port=0]
+
+a deleted master is told of new pods that have no address yet:
+  about: its hook finds pods only in DNS, and would end with the only copy of the data
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 stopping min=0, d: unknown }
+      pods: { a: terminating, d: no-ip no-node pending }
+      sentinels: { a: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: [configure a cluster-announce-port=1]
+    - at: 1s
+      when: DNS may not list the pod yet
+      redis: { a: master 1000 stopping min=0 awaits-pod }
+      pods: { d: pending }
+      plan: []
+    - at: 2s
+      when: the workload is deleted too
+      pods: { d: terminating pending }
+      plan: [configure a cluster-announce-port=0]
+
+a deleted master does not wait for a pod that needs its volume, or if no pod comes:
+  show: [configure-redis]
+  rounds:
+    - redis: { a: master 1000 stopping min=0, d: unknown }
+      pods: { a: terminating volume=data, d: no-ip no-node pending volume=data }
+      sentinels: { a: a 7 }
+      service: { selects: a, record: a epoch 7 }
+      plan: []
+    - at: 1s
+      pods: { d: terminating no-ip no-node pending }
+      plan: []

@@ -24,7 +24,7 @@ import { keepsCrashing } from "../failover/crash-loop.ts";
 import { NOTHING, type Policy, type Step } from "../policy.ts";
 import { isHeld } from "../rules/hold.ts";
 import { MIN_REPLICAS } from "../rules/min-replicas.ts";
-import { STOP_MARK, STOP_PARAMETER } from "../rules/stopping.ts";
+import { awaitedParameter, STOP_MARK, STOP_PARAMETER } from "../rules/stopping.ts";
 import { areReplicasSilent, extendedMaxLagS, replicasBusy } from "./busy-replicas.ts";
 import { minReplicasOfMaster, standingMinReplicas } from "./replica-count.ts";
 import { stuckReplicas } from "./stuck-replicas.ts";
@@ -169,7 +169,10 @@ export const configure: Policy = ({ facts, found, memory }): Step => {
     const needed = minReplicasFor(size, one.member.pod.settings);
     const wanted =
       one.member === found.member
-        ? wantedParameters(one, minReplicasOfMaster(facts, found, needed, isCrashing), maxLagS)
+        ? {
+            ...wantedParameters(one, minReplicasOfMaster(facts, found, needed, isCrashing), maxLagS),
+            ...awaitedParameter(facts, one),
+          }
         : wantedParameters(one, needed);
     const wrong = Object.entries(wanted).filter(([name, value]) => one.redis.parameters[name] !== value);
     if (wrong.length > 0) actions.push({ kind: "configure-redis", member: one.member, parameters: Object.fromEntries(wrong) });

@@ -9,7 +9,7 @@ import { APPENDFSYNC, withFirstRewrite } from "../../../model/servers/data-state
 import { GUARD_REPORT_PARAMETER } from "../../../model/servers/guard.ts";
 import { type GroupSettings, limitsClients } from "../../../model/settings/settings.ts";
 import { LATENCY } from "../../../model/timing.ts";
-import { STOP_PARAMETER, withStopping } from "../../decide/rules/stopping.ts";
+import { AWAITED_PARAMETER, STOP_PARAMETER, withStopping } from "../../decide/rules/stopping.ts";
 import { parseAndChargeCpu } from "../../limits/cpu-budget.ts";
 import { LinkError } from "../../redis/calls.ts";
 import type { Link } from "../../redis/link.ts";
@@ -53,6 +53,7 @@ const CONFIG_NAMES = [
   APPENDFSYNC,
   GUARD_REPORT_PARAMETER,
   STOP_PARAMETER,
+  AWAITED_PARAMETER,
   MASTER_USER,
   "requirepass",
 ];

@@ -2,8 +2,11 @@
  * Models the preStop hook (docker/boot/prestop). The hook keeps a terminating master running until another server is
  * the master. If the handlers do not move the master role in time, the hook asks Sentinel for a failover.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { hasEveryByte } from "../../../handlers/act/offsets.ts";
+import { AWAITED_PARAMETER } from "../../../handlers/decide/rules/stopping.ts";
+import { flatFields } from "../../../handlers/redis/reply-fields.ts";
 import { REDIS_PORT, SENTINEL_PORT } from "../../../model/names.ts";
 import { askEach, askSentinels, bestAnswer, call, hasResigned, info, infoValue, replicasOf, roleOf } from "./answers.ts";
 import type { Pod } from "./boot.ts";
@@ -48,6 +51,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
   const hook: Hook = { keptAt: undefined, replicas: [], unfinishedSince: undefined };
   // Only a master with lasting files reads the marks of the other pods, so the model saves these commands elsewhere.
   const keepsFiles = pod.lastingFiles !== "none";
+  const mayExpectPods = !keepsFiles && !(await handlersAreThere(pod)) && (await goodReplicas(pod, 6)).length > 0;
   const savesFirst = (successor: Successor): Promise<boolean> =>
     endIfSaveComesFirst(pod, successor, hook, { elapsedMs: elapsed(), graceMs, mayGoOn });
   let isAnnounced = false;
@@ -91,7 +95,7 @@ export async function preStop(pod: Pod, graceMs: number): Promise<void> {
         const retired = await followMovedRole(pod, mayGoOn);
         if (retired === "by the hook") return;
         if (retired !== false) continue;
-        if (pod.sentinels().every((ip) => ip === pod.ip)) {
+        if (pod.sentinels().every((ip) => ip === pod.ip) && !mayExpectPods && !(await isToldOfPod(pod))) {
           pod.log("prestop: this master has no replica, so there is no switchover");
           return;
         }
@@ -142,6 +146,10 @@ async function endIfSaveComesFirst(
 
 async function handlersAreThere(pod: Pod): Promise<boolean> {
   return / name=redis-ha/.test(String((await call(pod, pod.ip, REDIS_PORT, [["CLIENT", "LIST"]]))?.[0] ?? ""));
+}
+
+async function isToldOfPod(pod: Pod): Promise<boolean> {
+  return flatFields(await own(pod, "CONFIG", "GET", AWAITED_PARAMETER)).get(AWAITED_PARAMETER) === "1";
 }
 
 async function chooseWaits(pod: Pod, usableMs: number): Promise<{ handlersMs: number; noReplicaMs: number }> {
