@@ -1,5 +1,6 @@
 /** A connection to Redis that reads only when asked, so a slow reader slows the sender and needs no memory. */
-import { isIP, type Socket, connect as tcp } from "node:net";
+import { isIP, connect as tcp } from "node:net";
+import type { Duplex } from "node:stream";
 import { type ConnectionOptions, connect as tls } from "node:tls";
 import { LINK } from "./limits.ts";
 
@@ -7,6 +8,8 @@ import { LINK } from "./limits.ts";
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
+  /** present: it leads to the server already, so `host` and `port` are only for messages */
+  readonly stream?: Duplex | undefined;
   readonly username?: string | undefined;
   /** tried in this order, because a server may have the old or the new password during a change */
   readonly passwords?: readonly string[] | undefined;
@@ -41,10 +44,21 @@ const EMPTY: Buffer = Buffer.alloc(0);
 export const encodeCommand = (...words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
 
+function socketTo({ host, port, stream, tls: secure }: Endpoint): Duplex {
+  if (stream) {
+    const socket = secure ? tls({ socket: stream, ...secure }) : stream;
+    // A socket closes when its peer has ended, but another stream would stay half open.
+    return socket.once("end", () => socket.destroy());
+  }
+  // With this mark Node reads one chunk ahead, and the kernel joins the small packets that arrive meanwhile.
+  const options = { host, port, highWaterMark: 1 };
+  return (secure ? tls({ ...options, ...(isIP(host) ? {} : { servername: host }), ...secure }) : tcp(options)).setNoDelay(true);
+}
+
 export class Connection {
   /** HOST:PORT, for messages */
   readonly address: string;
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #silenceMs: number;
   #unread: Buffer = EMPTY;
   #failure: LinkError | undefined;
@@ -66,16 +80,14 @@ export class Connection {
     }
   }
 
-  private constructor({ host, port, tls: secure }: Endpoint, signal: AbortSignal | undefined, silenceMs: number) {
+  private constructor(endpoint: Endpoint, signal: AbortSignal | undefined, silenceMs: number) {
+    const { host, port } = endpoint;
     this.address = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
     this.#silenceMs = silenceMs;
-    // With this mark Node reads one chunk ahead, and the kernel joins the small packets that arrive meanwhile.
-    const options = { host, port, highWaterMark: 1 };
-    this.#socket = secure ? tls({ ...options, ...(isIP(host) ? {} : { servername: host }), ...secure }) : tcp(options);
+    this.#socket = socketTo(endpoint);
     const close = (): void => this.close();
     signal?.addEventListener("abort", close);
     this.#socket
-      .setNoDelay(true)
       .on("readable", () => this.#wake?.())
       .on("error", (error: NodeJS.ErrnoException) => this.#fail(`failed: ${error.message || error.code}`))
       .on("close", () => {

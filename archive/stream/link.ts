@@ -17,6 +17,8 @@ export interface LinkOptions {
   readonly from?: Position | undefined;
   /** Asks for a snapshot without a stream. The source then keeps no buffer for this link. */
   readonly snapshotOnly?: boolean;
+  /** Asks with SYNC and announces no port, like `redis-cli --rdb`, so that nobody takes it for an archiver. The link has no position. */
+  readonly asClient?: boolean;
   /** The `valkey_version` of the server that will load the snapshot. Valkey chooses the format by it. */
   readonly version?: string | undefined;
   /** Acknowledges only offset 0, so that a master never counts this link for WAIT. Its shutdown then waits 10 s. */
@@ -57,11 +59,15 @@ export class Link implements Position {
     try {
       // Errors are harmless here: Redis does not know `version`, and PSYNC tells best what is wrong with a login.
       // Other capabilities than these two would change the protocol.
-      await connection.ask("REPLCONF", "listening-port", String(ANNOUNCED_PORT));
+      if (!options.asClient) await connection.ask("REPLCONF", "listening-port", String(ANNOUNCED_PORT));
       await connection.ask("REPLCONF", "capa", "eof", "capa", "psync2");
       if (options.version) await connection.ask("REPLCONF", "version", options.version);
       if (options.snapshotOnly) await connection.ask("REPLCONF", "rdb-only", "1");
       await options.beforeSync?.(connection);
+      if (options.asClient) {
+        connection.send("SYNC");
+        return new Link(connection, options, true, { replid: "", offset: 0 });
+      }
       const { from } = options;
       connection.send("PSYNC", from?.replid ?? "?", String(from ? from.offset + 1 : -1));
       const answer = await connection.line();
@@ -97,7 +103,7 @@ export class Link implements Position {
       const [, mark, length] = /^\$(?:EOF:(.{40})|(\d+))$/.exec(header) ?? [];
       if (mark) yield* this.#untilMark(Buffer.from(mark, "latin1"));
       else if (length) yield* this.#exactly(Number(length));
-      else throw this.#connection.refusal("PSYNC", header);
+      else throw this.#connection.refusal(this.#options.asClient ? "SYNC" : "PSYNC", header);
       whole = true;
     } finally {
       // Redis 6.2 leaves a link open after `rdb-only`.

@@ -39,6 +39,7 @@ const HEAD_BYTES = 512;
 const OTHER_FILES: readonly (readonly [RegExp, string])[] = [
   [/^$/, "is empty"],
   [/^(1f8b|28b52ffd|504b0304|fd377a58|425a68)/, "is compressed; unpack it first"],
+  [/^564353/, "is a snapshot that Valkey has compressed as a whole; load it in a server with `rdbcompression yes`, and run SAVE"],
   [/^(2a3\d|2354533a|66696c6520)/, APPEND_ONLY],
 ];
 const otherFile = (head: Buffer): string | undefined => OTHER_FILES.find(([start]) => start.test(head.toString("hex")))?.[1];

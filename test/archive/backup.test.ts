@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import type { Member } from "../../cli/archive/group.ts";
@@ -15,8 +16,10 @@ import type { Target } from "../../cli/target.ts";
 import { KubeError } from "../../kube/error.ts";
 import type { Exec } from "../../kube/exec.ts";
 import { INJECTED } from "../../model/names.ts";
+import { selfSigned } from "../boot/certificates.ts";
 import { busyboxBinary } from "../servers/install.ts";
 import { seen } from "./lib/archived.ts";
+import { addEveryType } from "./lib/every-type.ts";
 import { ALL_VERSIONS, programOf, type Server, Servers } from "./lib/redis.ts";
 
 const MEMBER = { name: "a", pod: {}, redis: { name: "redis" } } as Member;
@@ -28,11 +31,13 @@ async function podOf(servers: Servers, server: Server, more: Record<string, stri
   await symlink(join(import.meta.dirname, "../../docker/boot"), join(home, "bin"));
   const PATH = `${dirname(await programOf(servers.version, "cli"))}:/usr/bin:/bin`;
   const env = { PATH, REDIS_HA_HOME: home, REDIS_HA_LOCAL: server.host, REDIS_HA_PASSWORD: "a b", ...more };
-  const exec = async ({ command: [program = "", ...words], stdout, stderr }: Exec): Promise<number> => {
+  const exec = async ({ command: [program = "", ...words], stdin, stdout, stderr, signal }: Exec): Promise<number> => {
     const file = program === INJECTED.busybox ? busybox : program;
     if (file === undefined) throw new KubeError({ status: 500, reason: "InternalError", message: "no such file or directory" });
     const child = spawn(file, words, { env });
     const closed = once(child, "close");
+    signal?.addEventListener("abort", () => child.kill());
+    if (stdin) pipeline(stdin, child.stdin).catch(() => undefined);
     child.stderr.on("data", stderr);
     for await (const piece of child.stdout) await stdout(piece);
     return (await closed)[0];
@@ -54,8 +59,9 @@ test.each(ALL_VERSIONS)(
     await using servers = new Servers(version);
     const { master, replica } = await servers.pair(LOCKED);
     await master.call("EVAL", "redis.call('select', 30) for i = 1, 20000 do redis.call('set', 'key' .. i, i) end", 0);
+    await addEveryType(master);
     await replica.catchUp(master);
-    const target = await podOf(servers, replica);
+    const target = await podOf(servers, replica, {}, await busyboxBinary());
     for (const diskless of ["yes", "no"]) {
       await replica.call("CONFIG", "SET", "repl-diskless-sync", diskless);
       const rdb = join(await servers.folder(), "dump.rdb");
@@ -67,6 +73,31 @@ test.each(ALL_VERSIONS)(
     }
   },
 );
+
+test("Valkey 9 gives a field's expiry over TLS too, and a failure does not blame the memory", async () => {
+  await using servers = new Servers("valkey 9.1");
+  const [folder, { cert, key }] = [await servers.folder(), await selfSigned()];
+  for (const [name, text] of Object.entries({ "tls.crt": cert, "ca.crt": cert, "tls.key": key }))
+    await writeFile(join(folder, name), text);
+  const files = `--tls-cert-file ${folder}/tls.crt --tls-key-file ${folder}/tls.key --tls-ca-cert-file ${folder}/ca.crt`;
+  const server = await servers.start({ ...LOCKED, args: [...LOCKED.args, "--tls-port", "6380", ...files.split(" ")] });
+  await addEveryType(server);
+  await server.call("DEBUG", "POPULATE", 100_000);
+  const busybox = await busyboxBinary();
+  const overTls = await podOf(servers, server, { REDIS_HA_TLS_FOLDER: folder, REDIS_HA_PORT: "6380" }, busybox);
+  const rdb = join(await servers.folder(), "dump.rdb");
+  await saveRdb(rdb, snapshot(overTls));
+  expect(await (await servers.start({ rdb })).digest()).toBe(await server.digest());
+
+  await server.call("CONFIG", "SET", "rdb-key-save-delay", 100);
+  for (const target of [overTls, await podOf(servers, server, {}, busybox)]) {
+    const failure = saveRdb(rdb, snapshot(target)).catch((error: Error) => error.message);
+    await seen("the transfer", async () => (await server.info("rdb_bgsave_in_progress")) === "1");
+    await server.call("CLIENT", "KILL", "TYPE", "replica");
+    expect(await failure).toMatch(/^pod a gave no RDB file: .*\n.* its log says why: kubectl /);
+    await seen("the end of the fork", async () => (await server.info("rdb_bgsave_in_progress")) === "0");
+  }
+});
 
 test("with separate users it logs in as redis-ha; a refused or broken transfer keeps the earlier file", async () => {
   await using servers = new Servers("redis 7.4");
@@ -98,6 +129,7 @@ test("each kind of wrong file is named, and the output of `redis-cli --rdb -` is
     [gzipSync(whole).subarray(0, 50), "unexpected end of file"],
     [gzipSync(commands), "append-only"],
     [commands, "append-only"],
+    ["VCS\x01", "Valkey has compressed"],
     [Buffer.concat([whole, commands]), "other bytes after its end"],
     [whole.subarray(0, 40), "cut off"],
     [Buffer.from(whole).fill("#", 12, 13), "checksum is wrong"],
