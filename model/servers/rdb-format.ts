@@ -12,8 +12,7 @@ const LAST_SHARED_FORMAT = 11;
 const LAST_KNOWN = { redis: { major: 8, minor: 12 }, valkey: { major: 9, minor: 2 } } as const;
 
 /**
- * Returns RDB_VERSION of rdb.h. For a release that is not known, the result is a guess. The formats of Redis 8.12 and
- * Valkey 9.2 are from RedisShake's table of versions: no test has run those servers.
+ * Returns RDB_VERSION of rdb.h. For a release that is not known, the result is a guess.
  */
 export function writtenBy({ product, major, minor = Number.POSITIVE_INFINITY }: Release): number {
   return product === "valkey" ? writtenByValkey(major, minor) : writtenByRedis(major, minor);

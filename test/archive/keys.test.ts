@@ -2,6 +2,7 @@
 import { test } from "vitest";
 import { keyFinder } from "../../archive/read/key-table.ts";
 import { planLines } from "../../cli/archive/keys/restore-keys.ts";
+import { addEveryType } from "./lib/every-type.ts";
 import { carryOut, copyOf } from "./lib/keys.ts";
 import { ALL_VERSIONS, Servers } from "./lib/redis.ts";
 
@@ -23,6 +24,24 @@ test.concurrent.for(ALL_VERSIONS)("%s: a restore spares a key that was written a
   await master.call("CONFIG", "SET", "min-replicas-to-write", "1");
   await expect(carryOut({ before: source }, master, { mode: "replace" })).rejects.toThrow("NOREPLICAS");
 });
+
+test.concurrent.for(ALL_VERSIONS.filter((version) => version !== "redis 6.2"))(
+  "%s: an undo brings back each type, and the expiry of a field or member",
+  async (version, { expect }) => {
+    await using servers = new Servers(version);
+    const master = await servers.start();
+    await addEveryType(master);
+    const before = await copyOf(servers, master);
+    await master.client.multi().srem("type:set", "a").hdel("type:hash", "a").exec();
+    await master.client.del((await master.client.keys("*")).filter((key) => !["type:set", "type:hash"].includes(key)));
+    const after = await copyOf(servers, master);
+    // With a later write, these two keys are reverted member by member.
+    await master.client.multi().sadd("type:set", "later").hset("type:hash", "later", 1).exec();
+    await carryOut({ before, after }, master);
+    await master.client.multi().srem("type:set", "later").hdel("type:hash", "later").exec();
+    expect(await master.digest()).toBe(await before.digest());
+  },
+);
 
 test.concurrent.for(["redis 7.4", "redis 8.8", "valkey 9.1"])(
   "%s: the writes stop before an eviction",

@@ -4,7 +4,7 @@
  */
 import type { Redis } from "ioredis";
 
-/** A page has about 500 kB at most, because Lua copies it. `value` returns false for an absent member. That of a field begins with its expiry, or -1. */
+/** A page has about 500 kB at most, because Lua copies it. `value` returns false for an absent member. That of a field, or of a member of a set, begins with its expiry or -1. */
 const MEMBERS = `
 local SCANS = { hash = 'HSCAN', set = 'SSCAN', zset = 'ZSCAN' }
 local function pageSize(key, kind)
@@ -16,15 +16,17 @@ local function members(key, kind, cursor)
   for i = 1, #page[2], kind == 'set' and 1 or 2 do names[#names + 1] = page[2][i] end
   return page[1], names
 end
-local fieldsExpire = true
+local expires = { hash = true, set = true }
+local function expiry(key, kind, name)
+  local at = expires[kind] and (kind == 'set' and redis.pcall('SPEXPIRETIME', key, 'MEMBERS', 1, name) or redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, name))[1]
+  expires[kind] = at
+  return string.format('%.0f ', at or -1)
+end
 local function value(key, kind, name)
-  if kind == 'set' then return redis.call('SISMEMBER', key, name) == 1 and '' end
+  if kind == 'set' then return redis.call('SISMEMBER', key, name) == 1 and expiry(key, kind, name) end
   if kind == 'zset' then return redis.call('ZSCORE', key, name) end
   local text = redis.call('HGET', key, name)
-  if not text then return false end
-  local at = fieldsExpire and redis.pcall('HPEXPIRETIME', key, 'FIELDS', 1, name)[1]
-  fieldsExpire = at
-  return string.format('%.0f ', at or -1) .. text
+  return text and expiry(key, kind, name) .. text
 end`;
 
 /**
@@ -109,9 +111,13 @@ local present = redis.call('TYPE', key).ok
 local function change(...) if writes then redis.call(...) end end
 local function put(name, former)
   if former == '' then return change(({ hash = 'HDEL', set = 'SREM', zset = 'ZREM' })[kind], key, name) end
-  if kind == 'set' then return change('SADD', key, name) end
   if kind == 'zset' then return change('ZADD', key, former:sub(2), name) end
   local at, text = former:match('^=(%S+) (.*)$')
+  if kind == 'set' then
+    change('SADD', key, name)
+    if at ~= '-1' then return change('SPEXPIREAT', key, at, 'MEMBERS', 1, name) end
+    return expiry(key, kind, name) ~= '-1 ' and change('SPERSIST', key, 'MEMBERS', 1, name)
+  end
   change('HSET', key, name, text)
   if at ~= '-1' then change('HPEXPIREAT', key, at, 'FIELDS', 1, name) end
 end
