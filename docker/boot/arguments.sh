@@ -60,4 +60,4 @@ fi
 options_to_lines "$@" >>"$draft"
 
 umask "$mask"
-REDIS_HA_SERVER=$server exec "$HA_BIN/busybox" sh "$HA_BIN/server.sh"
+exec "$HA_BIN/busybox" sh "$HA_BIN/server.sh" "$server" "${first_is_file:-$input}"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2154 # user_settings, draft, dir, input and value come from server.sh and config.sh
+# shellcheck disable=SC2154 # user_settings, draft, dir, has_file and value come from server.sh and config.sh
 # Says in the boot report what the user's configuration has. With that, the handlers can tell a change of the
 # configuration from a change that a client made at run time. model/servers/start-checksums.ts reads these fields.
 
@@ -51,7 +51,7 @@ acl_file_form() {
 # configuration_fields: prints the fields `file`, `named`, `users` and `acl` of the boot report. No field may follow `acl`,
 # because it can be long.
 configuration_fields() {
-  if [ "${first_is_file:-no}" = yes ] || [ "$input" = yes ]; then printf ' file=yes'; else printf ' file=no'; fi
+  printf ' file=%s' "${has_file:-no}"
   printf '%s\n' "$user_settings" | grep -Ev '^(user|rename-command):' | checksums named
   find_acl_file
   declared_users=$(declared '[uU][sS][eE][rR]')

@@ -57,7 +57,8 @@
 # shellcheck source=watch.sh
 . "$HA_BIN/watch.sh"
 
-server=$REDIS_HA_SERVER
+# has_file is `yes` if the user's configuration has a file or standard input.
+server=$1 has_file=$2
 version=$("$server" --version)
 case $version in Redis*) is_valkey=no ;; *) is_valkey=yes ;; esac
 version=${version#*v=}
