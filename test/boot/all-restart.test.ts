@@ -4,16 +4,11 @@
  * kills all Redis servers and restarts only the replicas. The sentinels keep running; there are no handlers.
  */
 import { mkdir, rm } from "node:fs/promises";
-import { beforeAll, expect, test } from "vitest";
-import { type ServerBinary, serverBinaries } from "../servers/install.ts";
+import { expect, test } from "vitest";
+import { serverBinary } from "../servers/supported.ts";
 import { GROUP, type Pod } from "./pod.ts";
 import { PASSWORD, Sandbox, type Shell } from "./sandbox.ts";
 import { pause, until, untilKey } from "./wait.ts";
-
-let servers: readonly ServerBinary[] = [];
-beforeAll(async () => {
-  servers = await serverBinaries();
-});
 
 /**
  * How long the test watches for an unwanted promotion, in ms. This is long enough for down-after to expire and
@@ -33,9 +28,7 @@ test.concurrent.each([
   ["redis", "7.0", "dash"],
   ["valkey", "9.", "ash"],
 ] as const)("%s %s: only a server that has followed a master can be elected", async (name, version, shell: Shell) => {
-  const binary = servers.find((candidate) => candidate.name === name && candidate.version.startsWith(version));
-  if (binary === undefined) throw new Error(`no ${name} ${version}`);
-  const sandbox = await Sandbox.make(binary, shell);
+  const sandbox = await Sandbox.make(await serverBinary(`${name} ${version}`), shell);
   try {
     const pods = [await sandbox.pod("0"), await sandbox.pod("1"), await sandbox.pod("2")] as const;
     const [master, full, empty] = pods;

@@ -146,7 +146,7 @@ describe("what is refused or passed through", () => {
     const pod = await sandbox.pod();
     const running = pod.startRedis(["redis-server", "--version"], { command: true });
     expect(await running.ended).toBe(0);
-    expect(await running.log()).toMatch(/^Redis server v=7/);
+    expect(await running.log()).toContain(` v=${sandbox.binary.version} `);
     await put(join(pod.data, "sentinel.conf"), `port 26379\nbind ${pod.ip}\n`);
     pod.startRedis(["redis-server", "sentinel.conf", "--sentinel"], { command: true });
     await until("the sentinel", async () => (await pod.callSentinel("role"))[0] === "sentinel");

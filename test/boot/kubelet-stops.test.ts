@@ -96,10 +96,12 @@ test.concurrent("the hook ends when the server that it waits for has ended", TES
   });
 });
 
-test.concurrent("a hook that cannot log in leaves the grace period to the final save", TEST, async () => {
+test.concurrent("a hook whose commands are refused leaves the grace period to the final save", TEST, async () => {
   await Workload.run("redis 7.0", async (workload) => {
     const pod = await workload.startMember();
-    const { log } = await pod.preStop({ ...HOOK, [ENV.password]: "outdated", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+    await pod.up();
+    await pod.call("acl", "setuser", "default", "-role");
+    const { log } = await pod.preStop({ ...HOOK, REDIS_HA_PRESTOP_HANDLERS_S: "0" });
     expect(log).toContain("this server refuses the commands of this hook, and ends");
   });
 });
