@@ -25,6 +25,7 @@ const OWN: Readonly<Record<string, string>> = {
   REDIS_HA_BIND: "what the servers bind (tests)",
   REDIS_HA_PLACEHOLDER_HOST: "the placeholder address (tests)",
   REDIS_HA_RESOLVER: "the program that looks up names (tests)",
+  REDIS_HA_CHECKING_CLI: "the client for which a probe gets a wrapper (from `ready`)",
   REDIS_HA_TERMINATION_LOG: "where the kubelet reads a container's last message (tests)",
   REDIS_HA_PRESTOP_HANDLERS_S: "how long the preStop hook leaves the hand-over to the handlers",
   REDIS_HA_SLOT_WAIT_S: "how long a sentinel waits for its slot",
