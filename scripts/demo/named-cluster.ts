@@ -1,5 +1,6 @@
 /** Runs the demo on a cluster that the user names with --context. */
 
+import { inUseLeaseName, SYSTEM_NAMESPACE } from "../../model/names.ts";
 import { messageOf } from "../../model/text/error.ts";
 import { projectImageName } from "../cluster/cluster.ts";
 import { connectK8s, install, isInstalled, type K8s } from "../driver/k8s.ts";
@@ -27,7 +28,7 @@ function clusterOf(context: string, namespace: string): DemoCluster {
     install: async () =>
       (await isInstalled(k8s)) ? line("already installed; it is not changed") : await installThere(k8s, context),
     remove: async () => void (await k8s.kubectl(["delete", "namespace", namespace, "--timeout=100s"])),
-    removeText: `${k8s.kubectlText} delete namespace ${namespace}; ${k8s.kubectlText} delete -k manifests/overlays/default`,
+    removeText: `${k8s.kubectlText} delete namespace ${namespace}; ${k8s.kubectlText} -n ${SYSTEM_NAMESPACE} delete lease ${inUseLeaseName(undefined)} --ignore-not-found && ${k8s.kubectlText} delete -k manifests/overlays/default`,
   };
 }
 
