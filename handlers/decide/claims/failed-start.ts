@@ -4,12 +4,12 @@ import { SPREAD } from "../../../model/timing.ts";
 import { awaitedInLostZone } from "./lost-nodes.ts";
 import { hasMaster, type PoolPod, type PoolState } from "./state.ts";
 
-/** The member that may use the original, and does not start. */
-export const stalledOnOriginal = ({ pool, poolPods, master }: PoolState): PoolPod | undefined =>
-  poolPods.find(
-    ({ kind, phase, claim, stall, uid }) =>
-      kind === "member" && phase === "granted" && claim === pool.original && stall !== undefined && uid !== master?.uid,
-  );
+/** The member that may use the original, and does not start. Crashes that come long after the grant are not the PVC's doing. */
+export function stalledOnOriginal({ pool, poolPods, master, now }: PoolState): PoolPod | undefined {
+  const pod = poolPods.find(({ kind, phase, claim }) => kind === "member" && phase === "granted" && claim === pool.original);
+  if (pod?.stall === undefined || pod.uid === master?.uid) return undefined;
+  return pod.stall !== "crash" || now - (pool.record.grantedAt ?? 0) < SPREAD.startMs ? pod : undefined;
+}
 
 /** That member, once it has had its time. The time counts from the grant, because the PVC's former pod can take long to end. */
 export function failedOnOriginal(state: PoolState): PoolPod | undefined {

@@ -107,7 +107,7 @@ export function poolPodOf(pod: Pod, original: string, member: Pod, nodes: Nodes 
     isPlaceholder: isPlaceholder(pod),
     hasRole,
     isInSync,
-    stall: hasRole ? undefined : stallOf(pod),
+    stall: stallOf(pod),
   };
 }
 
@@ -117,10 +117,14 @@ const RESTARTS = 3;
 function stallOf({ status }: Pod): PoolPod["stall"] {
   const lacks = (name: string): boolean =>
     status?.conditions?.some(({ type, status }) => type === name && status === "False") === true;
-  if (status?.phase === "Pending" && lacks("PodScheduled")) return "node";
-  if (status?.phase === "Pending" && lacks("PodReadyToStartContainers")) return "disk";
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  const crashes = containers.some(({ restartCount = 0, state }) => restartCount >= RESTARTS && state?.running === undefined);
+  // After a reboot of its node, a pod that has run waits for its volumes again.
+  const hasRun = containers.some(
+    ({ state, lastState }) => (state?.running ?? state?.terminated ?? lastState?.terminated) !== undefined,
+  );
+  if (!hasRun && lacks("PodScheduled")) return "node";
+  if (!hasRun && lacks("PodReadyToStartContainers")) return "disk";
+  const crashes = containers.some(({ restartCount = 0, state }) => restartCount >= RESTARTS && state?.waiting !== undefined);
   return crashes ? "crash" : undefined;
 }
 

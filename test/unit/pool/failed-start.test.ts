@@ -1,6 +1,7 @@
 /** A pod that cannot start on the original PVC gets a sibling, against a stand-in for the cluster. */
 import { afterEach, expect, test, vi } from "vitest";
 import type { Pod } from "../../../kube/types.ts";
+import { LABEL } from "../../../model/names.ts";
 import { SPREAD } from "../../../model/timing.ts";
 import { claimOf, StandIn, type StoredPod } from "./stand-in.ts";
 
@@ -29,6 +30,8 @@ async function group(status: object, seconds: number, master: string = ONE): Pro
   const cluster = new StandIn();
   await cluster.settle(3);
   cluster.promote(podOn(cluster, master));
+  // The handlers give each pod a role at once, also one that has not started.
+  for (const { metadata } of cluster.living()) metadata.labels = { [LABEL.role]: "replica", ...metadata.labels };
   await cluster.round();
   podOn(cluster, "cache").status = status as NonNullable<Pod["status"]>;
   pass(seconds * 1000);
@@ -49,6 +52,8 @@ test.for([
   ["may get it yet", UNMOUNTED, 89, "cache"],
   ["keeps crashing", crashed(3), 30, THREE],
   ["has crashed once", crashed(1), 30, "cache"],
+  ["crashes long after its start", crashed(3), 900, "cache"],
+  ["waits for its disk after a reboot", { ...UNMOUNTED, initContainerStatuses: [{ state: { terminated: {} } }] }, 900, "cache"],
   ["pulls its image", { phase: "Pending" }, 900, "cache"],
 ] as const)("the PVC of a pod that %s", async ([, status, seconds, claim]) => {
   expect(await claimsLater(await group(status, seconds))).toEqual([ONE, TWO, claim].sort());
