@@ -237,7 +237,8 @@ describe.concurrent("before the server's start", () => {
     await appendFile(incrOf(pod), SET_C);
     await makeAofOld(pod);
     for (const start of ["first start", "second start"]) {
-      pod.startRedis(["--appendonly", "no", "--save", ""]);
+      // Redis 8.12 computes the checksum up to the end of the file.
+      pod.startRedis(["--appendonly", "no", "--save", "", "--rdbchecksum", "no"]);
       await pod.up();
       expect((await reportOf(pod)).rdbBytes, start).toBe(await sizeOf(snapshotOf(pod)));
       await until("the note of the load", async () => !existsSync(join(pod.home, "redis/unsettled")));

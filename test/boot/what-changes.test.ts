@@ -49,7 +49,7 @@ async function change(plain: Pod, name: string, value: string): Promise<boolean>
   const [error = ""] = await plain.call("config", "set", name, "not a value \n");
   if (/immutable|protected/.test(error)) return false;
   const choices = /one of the following: (.*)/.exec(error)?.[1]?.split(", ") ?? [];
-  const numbers = /^-?\d+$/.test(value) ? [BigInt(value) + 1n, BigInt(value) - 1n].map(String) : [];
+  const numbers = /^-?\d+$/.test(value) ? [BigInt(value) + 1n, BigInt(value) - 1n, BigInt(value) * 2n].map(String) : [];
   // One more byte of memory than none would evict everything.
   const sizes = name.startsWith("maxmemory") && value === "0" ? ["300000000"] : [];
   for (const candidate of [...sizes, ...numbers, ...choices, ...OTHER_VALUES]) {
