@@ -6,8 +6,8 @@
 # What a server logs when it gives up, by the part that is damaged.
 BAD_MANIFEST='FATAL AOF MANIFEST FILE ERROR|AOF file .*No such file|append log file .* doesn.t exist'
 BAD_SNAPSHOT='Error reading the RDB|Internal error in RDB reading|Short read or OOM loading|Wrong signature|Wrong RDB checksum|Fatal error loading the DB'
-# The quote ends the name of an unknown command, which can span lines.
-BAD_COMMAND="(Bad file format|Unexpected end of file|Error|') reading the append only file|truncated file is not the last"
+# The quote ends the name of an unknown command, which can span lines. Valkey 9.2 runs out of memory at a garbled length.
+BAD_COMMAND="(Bad file format|Unexpected end of file|Error|Out of memory|') reading the append only file|truncated file is not the last"
 # A line of the report that a server writes when it crashes.
 CRASHED_IN_LOAD='^loading:1'
 NEWER_FORMAT='handle RDB format version'
@@ -106,6 +106,8 @@ trial_lines() {
   [ -z "$value" ] || echo 'tls-port 0'
   setting tls-replication
   [ -z "$value" ] || echo 'tls-replication no'
+  # Valkey 9.2 would hide the name of an unknown command, by which a repair finds the damage. This log stays private.
+  [ "$is_valkey" = no ] || [ "$major" -lt 8 ] || echo 'hide-user-data-from-log no'
   if [ "$1" = aof ]; then echo 'appendonly yes'; else echo 'appendonly no'; fi
   [ "$1" != rdb-alone ] || [ "$major" -lt 7 ] || echo 'appenddirname redis-ha-none'
 }

@@ -144,11 +144,11 @@ describe("what is refused or passed through", () => {
 
   test("--version and the user's own sentinel run unchanged", async () => {
     const pod = await sandbox.pod();
-    const running = pod.startRedis(["redis-server", "--version"], { command: true });
+    const running = pod.startRedis([`${sandbox.binary.name}-server`, "--version"], { command: true });
     expect(await running.ended).toBe(0);
     expect(await running.log()).toContain(` v=${sandbox.binary.version} `);
     await put(join(pod.data, "sentinel.conf"), `port 26379\nbind ${pod.ip}\n`);
-    pod.startRedis(["redis-server", "sentinel.conf", "--sentinel"], { command: true });
+    pod.startRedis([`${sandbox.binary.name}-server`, "sentinel.conf", "--sentinel"], { command: true });
     await until("the sentinel", async () => (await pod.callSentinel("role"))[0] === "sentinel");
     expect(await pod.callSentinel("config", "get", "x")).not.toContain("syslog-ident");
   });
@@ -188,7 +188,7 @@ describe("what is refused or passed through", () => {
 
   test("a start script that calls the server by its name gets the group's configuration", async () => {
     const pod = await sandbox.pod();
-    await put(join(pod.data, "start.sh"), "#!/bin/sh\nexec redis-server --hz 61\n", 0o755);
+    await put(join(pod.data, "start.sh"), `#!/bin/sh\nexec ${sandbox.binary.name}-server --hz 61\n`, 0o755);
     pod.startRedis(["./start.sh"], { command: true });
     await expectWaiting(pod, "script");
     expect(await pod.config("hz")).toEqual({ hz: "61" });

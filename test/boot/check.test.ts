@@ -69,6 +69,19 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
     expect(await checksOf(pod), "the start that repairs checks nothing again").toHaveLength(1);
   });
 
+  test.for([
+    ["hides the garbled name", GARBLED, `! grep -qx 'hide-user-data-from-log no' "$1"`, "Error"],
+    ["has no memory for a garbled length", `*1\r\n$999999999999999\r\n${SET_C}`, "grep -qs 99999 appendonlydir/*.aof", "Out of memory"],
+  ] as const)("a stand-in for Valkey 9.2, which %s, gets its repair", async ([, bad, condition, words], context) => {
+    const sandbox = await sandboxOf(context, "valkey 9.1");
+    const pod = await crashedPod(sandbox);
+    await appendFile(incrOf(pod), bad);
+    const complain = `echo '${words} reading the append only file appendonly.aof.1.incr.aof' && exit 1`;
+    const script = `case $1 in *trial.conf) ${condition} && ${complain} ;; esac\nexec ${sandbox.binary.server} "$@"`;
+    await sandbox.fake(`${sandbox.binary.name}-server`, script);
+    expect(await repair(pod)).toBe(bad.length);
+  });
+
   test("redis 8.0: a garbled name of a command gives way to a master", async (context) => {
     const sandbox = await sandboxOf(context, "redis 8.0");
     const pod = await crashedPod(sandbox);
@@ -164,7 +177,7 @@ describe.concurrent("a tool that fails", () => {
     await writeFile(baseOf(pod), "REDIS0009 no snapshot");
     // The placeholder's argument is `-`. Without its configuration on standard input, it would listen on every address.
     const killsCheck = '[ -f "$1" ] && grep -qs redis-ha-none -- "$1" && kill -KILL $$';
-    await sandbox.fake("redis-server", `${killsCheck}\nexec ${sandbox.binary.server} "$@"`);
+    await sandbox.fake(`${sandbox.binary.name}-server`, `${killsCheck}\nexec ${sandbox.binary.server} "$@"`);
     expect(await damageAtNextStart(pod)).toBeUndefined();
     expect(await pod.redis.log()).toContain("none is offered");
   });
