@@ -71,7 +71,12 @@ describe.concurrent("where redis-check-aof disagrees, the server is right", () =
 
   test.for([
     ["hides the garbled name", GARBLED, `! grep -qx 'hide-user-data-from-log no' "$1"`, "Error"],
-    ["has no memory for a garbled length", `*1\r\n$999999999999999\r\n${SET_C}`, "grep -qs 99999 appendonlydir/*.aof", "Out of memory"],
+    [
+      "has no memory for a garbled length",
+      `*1\r\n$999999999999999\r\n${SET_C}`,
+      "grep -qs 99999 appendonlydir/*.aof",
+      "Out of memory",
+    ],
   ] as const)("a stand-in for Valkey 9.2, which %s, gets its repair", async ([, bad, condition, words], context) => {
     const sandbox = await sandboxOf(context, "valkey 9.1");
     const pod = await crashedPod(sandbox);

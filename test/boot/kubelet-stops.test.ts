@@ -95,13 +95,3 @@ test.concurrent("the hook ends when the server that it waits for has ended", TES
     expect(await hook).toMatchObject({ code: 0, log: "redis-ha: prestop: this server is busy; waiting for its answer\n" });
   });
 });
-
-test.concurrent("a hook whose commands are refused leaves the grace period to the final save", TEST, async () => {
-  await Workload.run("redis 7.0", async (workload) => {
-    const pod = await workload.startMember();
-    await pod.up();
-    await pod.call("acl", "setuser", "default", "-role");
-    const { log } = await pod.preStop({ ...HOOK, REDIS_HA_PRESTOP_HANDLERS_S: "0" });
-    expect(log).toContain("this server refuses the commands of this hook, and ends");
-  });
-});

@@ -310,3 +310,12 @@ test.concurrent.for([
   await master.call("config", "set", "requirepass", "new");
   expect((await master.preStop({ REDIS_HA_GRACE_S: "16", REDIS_HA_CLAIM_PATHS: claims })).log).toContain(end);
 });
+
+test.concurrent("preStop whose commands are refused leaves the grace period to the final save", async (context) => {
+  const pod = await (await newSandbox(context)).pod();
+  pod.startRedis([]);
+  await pod.up();
+  await pod.call("acl", "setuser", "default", "-role");
+  const { log } = await pod.preStop({ REDIS_HA_GRACE_S: "200", REDIS_HA_PRESTOP_HANDLERS_S: "0" });
+  expect(log).toContain("this server refuses the commands of this hook, and ends");
+});

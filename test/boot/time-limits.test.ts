@@ -92,7 +92,7 @@ test("SIGTERM ends a waiting server, and no process stays when a server is kille
 test("a server that is too old is refused", async () => {
   const pod = await sandbox.pod();
   await sandbox.fake(
-    "redis-server",
+    `${sandbox.binary.name}-server`,
     'echo "Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64 build=a3fdef44459b3ad6"',
   );
   const running = pod.startRedis([]);
@@ -120,7 +120,7 @@ test("a sentinel that starts as root runs through the image's entrypoint, which 
   await until("the sentinel", async () => (await pod.callSentinel("ping"))[0] === "PONG");
   const log = await pod.sentinel.log();
   if (process.getuid?.() === 0)
-    expect(log).toContain(`entrypoint: redis-server ${join(pod.home, "sentinel/sentinel.conf")} --sentinel`);
+    expect(log).toContain(`entrypoint: ${sandbox.binary.name}-server ${join(pod.home, "sentinel/sentinel.conf")} --sentinel`);
 });
 
 /** Running processes of the pod, found by the pod's folder in their environment. */
