@@ -93,6 +93,6 @@ test("the commands of the other probes must pass once, unless they fail because 
   expect(await pod.readinessProbe(...once("exit 3"), ...once("exit 3"), ...passes), "both have passed").toBe(0);
 
   await pod.call("replicaof", pod.ip, "1");
-  const writes = once(`redis-cli -h ${pod.ip} set health 1 | grep OK`);
+  const writes = once(`${sandbox.binary.cli} -h ${pod.ip} set health 1 | grep OK`);
   expect(await pod.readinessProbe(...writes, "true")).toBe(0);
 });
