@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# shellcheck disable=SC2154 # user_settings, priority and report come from server.sh
+# shellcheck disable=SC2154 # user_settings, minor, priority and report come from server.sh
 # Builds the configuration of a Redis server. The script reads the user's file, standard input and options as the
 # server does. Then it appends the lines of redis-ha.
 
@@ -278,6 +278,12 @@ our_lines() {
   # now waits on the master, whose memory the handlers watch.
   setting replica-full-sync-buffer-limit
   [ -n "$value" ] || [ "$major" -lt 8 ] || [ "$is_valkey" = yes ] || echo "replica-full-sync-buffer-limit 4mb"
+  # Since 9.1, Valkey makes the copy the base of its append-only file. With two channels, that file then lacks the writes
+  # during the full sync, so a restart would load data with a gap.
+  setting dual-channel-replication-enabled no
+  if [ "$(yes_or_no "$value") ${appendonly:-no}" = "yes yes" ] && [ $((major * 100 + minor)) -ge 901 ]; then
+    echo "dual-channel-replication-enabled no"
+  fi
   copy_lines
   [ "${aof_ends:-no}" = no ] || echo "appendonly yes"
   line "syslog-ident $(quote "$report")"

@@ -8,10 +8,13 @@ import { Running } from "./running.ts";
 import { Sandbox } from "./sandbox.ts";
 import { untilKey } from "./wait.ts";
 
+const binary = await serverBinary("redis 8.0");
+const { name } = binary;
+
 const test = base.extend<{ sandbox: Sandbox }>({
   // biome-ignore lint/correctness/noEmptyPattern: Vitest requires this form
   sandbox: async ({}, use) => {
-    const sandbox = await Sandbox.make(await serverBinary("redis 8.0"));
+    const sandbox = await Sandbox.make(binary);
     await use(sandbox);
     await sandbox.close();
   },
@@ -20,7 +23,7 @@ const test = base.extend<{ sandbox: Sandbox }>({
 /** Starts the server in a mount namespace in which `folder` is read-only, and the pod's own folder is not. */
 function startWithReadOnly(pod: Pod, folder: string, options: string): void {
   const mounts = [pod.home, folder].filter((path) => path !== "/").map((path) => `mount --bind ${path} ${path}`);
-  const script = [...mounts, `mount -o remount,bind,ro ${folder}`, 'cd "$PWD"', `exec redis-server ${options}`].join(" && ");
+  const script = [...mounts, `mount -o remount,bind,ro ${folder}`, 'cd "$PWD"', `exec ${name}-server ${options}`].join(" && ");
   pod.startRedis(["/usr/bin/unshare", "--mount", "sh", "-c", script], { command: true });
 }
 
@@ -85,7 +88,7 @@ async function asRedis8(sandbox: Sandbox): Promise<void> {
 /** Returns a command through which a container sees an /etc/passwd with the image's user. */
 async function withImageUser({ home }: Pod): Promise<string[]> {
   const passwd = join(home, "passwd");
-  await writeFile(passwd, `redis:x:${UID}:${UID}::/data:/bin/sh\n`);
+  await writeFile(passwd, `${name}:x:${UID}:${UID}::/data:/bin/sh\n`);
   return ["/usr/bin/unshare", "--mount", "/bin/sh", "-c", 'mount --bind "$0" /etc/passwd && exec "$@"', passwd];
 }
 
@@ -119,6 +122,6 @@ describe.concurrent("a pod that starts as root", () => {
     const words = ["--pid", "--fork", join(pod.home, "bin/redis"), "--hz", "20"];
     const running = new Running("/usr/bin/unshare", words, pod.data, pod.environment(), join(pod.home, "log"));
     expect(await running.ended).toBe(0);
-    expect(await running.log()).toBe("1 -- docker-entrypoint.sh redis-server --hz 20\n");
+    expect(await running.log()).toBe(`1 -- docker-entrypoint.sh ${name}-server --hz 20\n`);
   });
 });

@@ -142,6 +142,7 @@ describe.concurrent("the writes after the copy", () => {
 
   test.for([
     ["valkey 8.1", "--dual-channel-replication-enabled", "yes"],
+    ["valkey 9.1", "--dual-channel-replication-enabled", "yes"],
     ["redis 7.0", "--repl-diskless-load", "on-empty-db"],
   ] as const)("%s with %s %s: leave no gap", async ([name, ...settings], context) => {
     const { replica, write } = await copied(context, name, settings);

@@ -56,8 +56,9 @@ async function change(plain: Pod, name: string, value: string): Promise<boolean>
     if (candidate === value || (await plain.call("config", "set", name, candidate))[0] !== "OK") continue;
     if ((await plain.config(name))[name] !== value) return true;
   }
-  // This build of the server has only one value, such as `activedefrag no` without the bundled allocator.
-  if (/^(yes|no)$/.test(value)) return false;
+  // This build of the server has only one value, such as `activedefrag no` without the bundled allocator. Or the others need
+  // a setting of the start, as with `forkless-policy`.
+  if (/^(yes|no)$/.test(value) || choices.length > 0) return false;
   throw new Error(`the test knows no other value for ${name}: ${error}`);
 }
 

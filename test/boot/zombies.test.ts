@@ -40,7 +40,11 @@ test.concurrent("the watcher, the guard, probes and preStop leave no orphan", as
   onTestFinished(() => sandbox.close());
   const pod = await sandbox.pod();
   // A start through a shell also starts check_start.
-  pod.startRedis(["sh", "-c", "exec redis-server --save ''"], { command: true, env: GUARDED, through: OWN_PROCESS_IDS });
+  pod.startRedis(["sh", "-c", `exec ${sandbox.binary.name}-server --save ''`], {
+    command: true,
+    env: GUARDED,
+    through: OWN_PROCESS_IDS,
+  });
   await pod.up();
   await until("a waiting server", async () => (await pod.redis.log()).includes("redis-ha: waiting:"));
   for (let count = 0; count < 10; count += 1) expect(await inContainer(pod, "alive", String(REDIS_PORT))).toBe(0);

@@ -11,6 +11,7 @@ import { crowdsOutData } from "../rules/backlog.ts";
 const OWN = new RegExp(
   [
     "^(bind|port|protected-mode|daemonize|supervised|pidfile|syslog-ident|proc-title-template|rdb-del-sync-files)$",
+    "^dual-channel-replication-enabled$",
     "^(requirepass|(master|primary)(auth|user)|replicaof|slaveof)$",
     "^(replica|slave)-(announce|priority|read-only|serve-stale-data)",
     "^(min-replicas-|min-slaves-|cluster-|tls-(?!port$))",
