@@ -17,12 +17,12 @@ const NEEDS_VERSION = 75;
 
 /**
  * Runs the pod's client with all rights. `--rdb` names no version, so Valkey answers it in the format of 7.2. From version 9 on,
- * it has data that this format cannot store, such as the expiry of a hash field.
+ * it has data that this format cannot store, such as the expiry of a hash field. The relay needs the nc of the boot image.
  */
 const DOWNLOAD = withBootScripts(`
 ${REQUIRE_CLIENT}
 version=$(cli 10 "$HA_LOCAL" "$HA_PORT" info server | awk -F '[:\\r]' '$1 == "valkey_version" && $2 + 0 >= 9 { print $2 }')
-[ -z "$version" ] || { echo "$version" >&2; exit ${NEEDS_VERSION}; }
+[ -z "$version" ] || ! command -v nc >/dev/null || { echo "$version" >&2; exit ${NEEDS_VERSION}; }
 if [ -n "$HA_SYSTEM_PASSWORD" ]; then
   export REDISCLI_AUTH="$HA_SYSTEM_PASSWORD" VALKEYCLI_AUTH="$HA_SYSTEM_PASSWORD"
   set -- --user "$HA_SYSTEM_USER"

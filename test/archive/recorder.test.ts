@@ -112,7 +112,7 @@ describe.concurrent("a recorder", () => {
   test("bridges a short absence of the store, and records a gap after a long one", async ({ expect }) => {
     await using s3 = await startStore("garage");
     await using group = new Archived(newPlace(s3));
-    const { master, replica } = await group.pair();
+    const { master, replica } = await group.pair({ args: ["--repl-backlog-size", "1mb"] });
     const recorder = group.record(replica, { limits: { pieceBytes: 100_000, bufferBytes: 500_000 } });
     await stored(recorder, master);
     await s3.kill();
