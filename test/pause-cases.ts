@@ -12,7 +12,7 @@ export interface PauseCase {
 const ALL: readonly string[] = ["a 7", "a 7", "a 7"];
 const NOT_OWN = "another process or a later change may need it";
 const REPLACED = "the sentinels name another master";
-const SILENT = "no majority of the sentinels answers";
+const SILENT = "most sentinels do not answer";
 
 export const PAUSE_CASES: readonly PauseCase[] = [
   { sentinels: ALL },
@@ -25,7 +25,10 @@ export const PAUSE_CASES: readonly PauseCase[] = [
   { sentinels: ["a 10", "a 10", "b 9"] },
   { sentinels: ["a 7", "a 7", "timeout"] },
   { sentinels: ["a 7", "idle", "timeout"] },
-  { sentinels: ["a 7", "a 7", "timeout", "timeout"], stays: SILENT },
+  { sentinels: ["a 7", "timeout"] },
+  { sentinels: ["b 8", "timeout"], stays: REPLACED },
+  { sentinels: ["a 7", "a 7", "timeout", "timeout"] },
+  { sentinels: ["a 7", "a 7", "timeout", "timeout", "timeout"], stays: SILENT },
   { sentinels: ["a 7", "refused", "refused"], stays: SILENT },
   { sentinels: ["timeout", "timeout", "timeout"], stays: SILENT },
   { sentinels: ALL, mayHaveSuccessor: true, stays: "another server may have been promoted" },

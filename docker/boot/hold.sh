@@ -70,7 +70,7 @@ why_pause_stays() {
       else if (role ~ /^slave/) exit
       else if (electing) print "a sentinel runs a failover"
       else if (other >= 0 && other >= own) print "the sentinels name another master"
-      else if (answers * 2 <= all) print "no majority of the sentinels answers"
+      else if (!answers || answers * 2 < all) print "most sentinels do not answer"
       else if (successor == "yes") print "another server may have been promoted"
     }'
 }

@@ -80,11 +80,11 @@ describe.concurrent("with real servers", () => {
   const logs = (pod: Pod, text: string): Promise<boolean> =>
     until(text, async () => (await pod.redis.log()).includes(text), 60_000);
 
-  test("a held master takes writes again as soon as a majority of the sentinels names it", async (context) => {
+  test("a held master takes writes again as soon as half of the sentinels name it", async (context) => {
     const [master, replica] = await start(context, "ash");
-    replica.sentinel.signal("SIGSTOP");
+    for (const pod of [master, replica]) pod.sentinel.signal("SIGSTOP");
     await hold(master);
-    await logs(master, "writes stay held, because no majority of the sentinels answers");
+    await logs(master, "writes stay held, because most sentinels do not answer");
     replica.sentinel.signal("SIGCONT");
     await logs(master, "ended the hold");
     expect([await master.call("set", "a", "b"), await master.config(MAX_LAG)]).toEqual([["OK"], { [MAX_LAG]: "10" }]);

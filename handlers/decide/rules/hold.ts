@@ -40,7 +40,7 @@ export function whyPauseStays({ isOwner, isReplica, address, sentinels, mayHaveS
   if (named.some(({ flags }) => flags.includes("failover_in_progress"))) return "a sentinel runs a failover";
   if (named.some((one) => one.configEpoch === epoch && !sameAddress(one.address, address)))
     return "the sentinels name another master";
-  // Any two majorities share a sentinel, so a majority knows of every election.
-  if (sentinels.length > 0 && answers.length * 2 <= sentinels.length) return "no majority of the sentinels answers";
+  // An election needs a majority, so each half of the sentinels has one of its voters. A group of two has no more after a loss.
+  if (answers.length * 2 < sentinels.length) return "most sentinels do not answer";
   return mayHaveSuccessor ? "another server may have been promoted" : undefined;
 }
