@@ -189,17 +189,20 @@ describe("kept files are mentioned", () => {
     ["all volumes have the note", STOPPED, STOPPED, 5000, undefined],
     ["none has it, as after a power cut", "boot=2s", "boot=2s", 5000, undefined],
     ["the others have run since that stop", "boot=2s", "stopped=-700s boot=-600s", 5000, undefined],
-  ])("after a stop: %s", (_, own, others, keptMs, advice) => {
+    ["its server has crashed since the start", "boot=4s", STOPPED, 5000, undefined, "restarts=1"],
+    ["its pod was deleted by force since the start", "boot=9s", STOPPED, 9000, undefined],
+  ])("after a stop: %s", (_, own, others, keptMs, advice, podWords = "") => {
     const files = "rdb=-60s saved=-60s";
     const redis = { a: `master 1000 ${files} ${others}`, b: `replica a 1000 ${files} ${own}`, c: "replica a 1000" };
     const facts = expand({
       ...CALM,
       at: "10s",
       redis,
-      pods: { a: "created=3600s volume=data-a", b: "created=3600s volume=data-b" },
+      pods: { a: "created=3600s volume=data-a", b: `created=3600s volume=data-b ${podWords}` },
     });
     facts.members[1].redis.keptFiles = { state: "kept", at: START + keptMs };
     facts.masterService.history = [{ ...facts.masterService.record, volume: "data-a" }];
+    facts.masterService.record.since = new Date(START + 3000).toISOString();
     const { notices } = decide(facts, freshMemory(START));
     const warning = notices.find(({ reason }) => reason === "SourcePassedOver");
     expect(warning?.message).toEqual(advice && expect.stringContaining(advice));

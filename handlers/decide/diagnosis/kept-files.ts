@@ -18,13 +18,19 @@ const WHY_NOT_KEPT = {
  * Whether this pod has started together with the others after a stop, and only its volume had no note of that stop. A reverted
  * snapshot looks like that. So does the volume of a pod whose node was lost during the stop, and nothing tells them apart.
  */
-function hasMissedStop(member: MemberFact, { members }: GroupFacts): boolean {
+function hasMissedStop(member: MemberFact, { members, masterService }: GroupFacts): boolean {
   const report = lastAnswer(member)?.report;
   if (report?.origin === undefined || report.origin.kind === "copied" || report.stoppedAt !== undefined) return false;
+  // A crash leaves no note either.
+  if (member.pod.restarts > 0) return false;
+  const promotions = [masterService?.record, ...(masterService?.history ?? [])].map((one) => Date.parse(one?.since ?? ""));
   return members.some((other) => {
     const { stoppedAt, bootedAt = 0 } = lastAnswer(other)?.report ?? {};
-    const isSameStart = Math.abs(bootedAt - report.bootedAt) < 2 * RECOVERY.podStartMs;
-    return stoppedAt !== undefined && stoppedAt < member.pod.createdAt + RECOVERY.sameStopMs && isSameStart;
+    if (stoppedAt === undefined || stoppedAt > member.pod.createdAt + RECOVERY.sameStopMs) return false;
+    const hadMasterSince = promotions.some(
+      (at) => at > stoppedAt + RECOVERY.sameStopMs && at < report.bootedAt - LOSSES.clockSkewMs,
+    );
+    return !hadMasterSince && Math.abs(bootedAt - report.bootedAt) < 2 * RECOVERY.podStartMs;
   });
 }
 
