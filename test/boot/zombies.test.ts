@@ -33,7 +33,8 @@ async function childrenOfServer(pod: Pod): Promise<string[]> {
   return stats.map((stat) => stat.replace(/^\d+ \((.*)\) (.).*/s, "$2 $1"));
 }
 
-const WATCHER_AND_GUARD = [expect.stringMatching(/^[^Z]/), expect.stringMatching(/^[^Z]/)];
+/** The guard is the child of the watcher. */
+const ONLY_WATCHER = [expect.stringMatching(/^[^Z]/)];
 
 test.concurrent("the watcher, the guard, probes and preStop leave no orphan", async ({ onTestFinished }) => {
   const sandbox = await Sandbox.make(await serverBinary("redis 7.0"), "ash");
@@ -53,7 +54,7 @@ test.concurrent("the watcher, the guard, probes and preStop leave no orphan", as
   expect(await inContainer(pod, "prestop")).toBe(0);
   await pod.call("replicaof", "no", "one");
   await until("a settled server", async () => (await pod.redis.log()).includes("this server is the master"));
-  expect(await childrenOfServer(pod)).toEqual(WATCHER_AND_GUARD);
+  expect(await childrenOfServer(pod)).toEqual(ONLY_WATCHER);
 });
 
 test.concurrent("a name that does not resolve in time and a guard that cannot listen leave no orphan", async ({
@@ -72,5 +73,5 @@ test.concurrent("a name that does not resolve in time and a guard that cannot li
   await pod.up();
   await until("a waiting server", async () => (await pod.redis.log()).includes("(0 answered)"));
   expect(await pod.redis.log()).toContain("the guard cannot");
-  expect(await childrenOfServer(pod)).toEqual(WATCHER_AND_GUARD);
+  expect(await childrenOfServer(pod)).toEqual(ONLY_WATCHER);
 });
