@@ -33,6 +33,6 @@ rest() {
     longest_s=$HA_LONGEST_TLS_REST_S
     set -- "$@" "$HA_TLS/tls.crt" "$HA_TLS/tls.key" "$HA_TLS/ca.crt"
   fi
-  rest_digest=$(limited $((longest_s * 2)) "$HA_BIN/guard" rest $period_s $longest_s "$rest_digest" "$HA_BIN/guard-task" "$@") ||
+  rest_digest=$(limited $((longest_s * 2)) "$HA_BIN/guard" rest "$period_s" $longest_s "$rest_digest" "$HA_BIN/guard-task" "$@") ||
     sleep $HA_ROUND_S
 }
