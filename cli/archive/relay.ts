@@ -2,6 +2,7 @@
  * Asks a pod's server for a snapshot as a replica does. The pod only passes the bytes on, so this needs no other right than
  * to run a command there.
  */
+import { once } from "node:events";
 import { duplexPair } from "node:stream";
 import { type Endpoint, LinkError } from "../../archive/stream/connection.ts";
 import { Link } from "../../archive/stream/link.ts";
@@ -29,7 +30,10 @@ export async function* relayedSnapshot(
   const { place, port = REDIS_PORT, login, certificate } = await serverOf(target, member);
   const [own, pods] = duplexPair();
   const done = new AbortController();
-  const stdout = (piece: Buffer): Promise<void> => new Promise((resolve) => pods.write(piece, () => resolve()));
+  // Once the reader has given up, nothing drains the stream, and the connection to the pod would keep the program alive.
+  const stdout = async (piece: Buffer): Promise<void> => {
+    if (!pods.write(piece)) await once(pods, "drain", { signal: done.signal });
+  };
   let failure: unknown;
   runInShell(target, place, RELAY, {
     stdin: pods.iterator({ destroyOnReturn: false }),

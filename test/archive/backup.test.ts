@@ -7,6 +7,7 @@ import { readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import type { Member } from "../../cli/archive/group.ts";
@@ -97,6 +98,26 @@ test("Valkey 9 gives a field's expiry over TLS too, and a failure does not blame
     expect(await failure).toMatch(/^pod a gave no RDB file: .*\n.* its log says why: kubectl /);
     await seen("the end of the fork", async () => (await server.info("rdb_bgsave_in_progress")) === "0");
   }
+});
+
+test("the command in a Valkey 9 pod ends when the file cannot be written", async () => {
+  await using servers = new Servers("valkey 9.1");
+  const server = await servers.start(LOCKED);
+  await server.call("DEBUG", "POPULATE", 500_000);
+  const { kube } = await podOf(servers, server, {}, await busyboxBinary());
+  let running = 0;
+  const exec = (wanted: Exec): Promise<number> => {
+    running += 1;
+    return kube.exec(wanted).finally(() => {
+      running -= 1;
+    });
+  };
+  const slowlyFull = async (): Promise<void> => {
+    await sleep(500);
+    throw new Error("the disk is full");
+  };
+  await expect(snapshot({ kube: { exec } } as Target)(slowlyFull)).rejects.toThrow("the disk is full");
+  await seen("the end of the command", async () => running === 0);
 });
 
 test("with separate users it logs in as redis-ha; a refused or broken transfer keeps the earlier file", async () => {
