@@ -76,7 +76,8 @@ describe("electLeader", () => {
     const a = elect("a", undefined, 60_000);
     await until(["+a"]);
     elect("b", undefined, 60_000);
-    await new Promise((resolve) => setTimeout(resolve, 200));
+    // The stand-in does not repeat the changes between a list and its watch.
+    await vi.waitFor(() => expect(api.watches()).toBe(2));
     await a.stop();
     await until(["+a", "-a", "+b"]);
   });
