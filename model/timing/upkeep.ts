@@ -128,7 +128,10 @@ export const SPREAD = {
   returnMs: 10_000,
   /** How long a second pod may take to start on that PVC. A cloud needs minutes for a new node, or to detach a disk. */
   startMs: 300_000,
-  /** How long a pod on that PVC may find no node, or wait for the disk, before it gets a sibling. A cloud needs a minute to move a disk. */
+  /**
+   * How long a pod on that PVC may find no node, or wait for the disk, before it gets a sibling. A cloud needs a minute to move a
+   * disk. A pod whose volume a new node could mount gets `startMs` to find one.
+   */
   giveUpMs: { node: 20_000, disk: 90_000 },
   /** How long new pods then prefer siblings. It equals the first back-off, so that the next move finds the PVC on offer. */
   avoidMs: 600_000,

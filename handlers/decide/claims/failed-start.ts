@@ -16,8 +16,14 @@ export function failedOnOriginal(state: PoolState): PoolPod | undefined {
   const { pool, now } = state;
   const pod = stalledOnOriginal(state);
   if (pod?.stall === undefined || !hasMaster(state) || awaitedInLostZone(state).includes(pool.original)) return undefined;
-  return pod.stall === "crash" || now - (pool.record.grantedAt ?? 0) >= SPREAD.giveUpMs[pod.stall] ? pod : undefined;
+  if (pod.stall === "crash") return pod;
+  const waitMs = pod.stall === "node" && mayGetNewNode(state) ? SPREAD.startMs : SPREAD.giveUpMs[pod.stall];
+  return now - (pool.record.grantedAt ?? 0) >= waitMs ? pod : undefined;
 }
+
+/** Whether a node that an autoscaler adds could mount the original. A pod on a sibling would wait for that node too. */
+const mayGetNewNode = ({ pool, reach, volumes }: PoolState): boolean =>
+  !reach.has(pool.original) || volumes?.get(pool.original)?.isZonal === true;
 
 /** Since when new pods avoid the original, in ms since 1970; undefined: they do not. */
 export function avoidedSince(state: PoolState): number | undefined {

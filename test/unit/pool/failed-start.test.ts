@@ -25,9 +25,8 @@ const pass = (ms: number): unknown => vi.setSystemTime(Date.now() + ms);
 afterEach(() => vi.useRealTimers());
 
 /** Three pods, of which the one on the original has this status, some seconds after it has got that PVC. */
-async function group(status: object, seconds: number, master: string = ONE): Promise<StandIn> {
+async function group(status: object, seconds: number, master: string = ONE, cluster = new StandIn()): Promise<StandIn> {
   pass(0);
-  const cluster = new StandIn();
   await cluster.settle(3);
   cluster.promote(podOn(cluster, master));
   // The handlers give each pod a role at once, also one that has not started.
@@ -57,6 +56,20 @@ test.for([
   ["pulls its image", { phase: "Pending" }, 900, "cache"],
 ] as const)("the PVC of a pod that %s", async ([, status, seconds, claim]) => {
   expect(await claimsLater(await group(status, seconds))).toEqual([ONE, TWO, claim].sort());
+});
+
+const IN_ZONE = {
+  required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "example.com/zone", operator: "DoesNotExist" }] }] },
+};
+
+test.for([
+  ["any node", undefined, 299, "cache"],
+  ["any node", undefined, 300, THREE],
+  ["each node of a zone", IN_ZONE, 299, "cache"],
+] as const)("a pod waits for an autoscaler if %s can mount the original: %j, %i s", async ([, nodeAffinity, seconds, claim]) => {
+  const cluster = new StandIn();
+  cluster.volume = () => ({ spec: { nodeAffinity } });
+  expect(await claimsLater(await group(UNSCHEDULABLE, seconds, ONE, cluster))).toEqual([ONE, TWO, claim].sort());
 });
 
 test("it keeps the original if that has the newest data, or while no master runs", async () => {
