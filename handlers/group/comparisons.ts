@@ -9,7 +9,7 @@ import { sizeOf } from "../../model/limits/size.ts";
 import type { ComparedServer } from "../../model/plan.ts";
 import { messageOf } from "../../model/text/error.ts";
 import type { GroupNotifier } from "../act/notifier.ts";
-import { compareServers } from "../decide/adoption/compare-servers.ts";
+import { compareServers, mayHaveUsersInFile } from "../decide/adoption/compare-servers.ts";
 import { type CopyPair, copyPair } from "../decide/adoption/server-pair.ts";
 import { isManagedUser } from "../decide/rules/managed-users.ts";
 import { mayHaveEditedFiles } from "../observe/lookups/edited-files.ts";
@@ -62,7 +62,7 @@ export class Comparisons {
     const tuning = facts.masterService?.tuning ?? [];
     const [old, next] = await Promise.all([readProfile(source, from.redis, tuning), readProfile(target, to.redis, tuning)]);
     if (old === undefined || next === undefined) return undefined;
-    if (!isRelease && old.changed.users && !(await this.#readEdits(starts))) return undefined;
+    if (!isRelease && old.changed.users && mayHaveUsersInFile(old) && !(await this.#readEdits(starts))) return undefined;
     const attempts = attemptsAt(target, to.redis.runId);
     const result = compareServers({
       old: { ...old, start: starts.old },

@@ -8,12 +8,12 @@ import { isConflict, KubeError, lacksRight } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import { HANDLERS_ACCOUNT, LABEL, MANAGED_BY } from "../../../model/names.ts";
 
-/** The ClusterRole `redis-ha-secrets` allows reading Secrets, and `redis-ha-claims` creating PersistentVolumeClaims. */
+/** The ClusterRole `redis-ha-secrets` allows reading Secrets and ConfigMaps, and `redis-ha-claims` creating PersistentVolumeClaims. */
 export type Purpose = "secrets" | "claims";
 
 /** The requests that need each role. The group of the pattern is the namespace. */
 const PATH_OF: Readonly<Record<Purpose, RegExp>> = {
-  secrets: /^\/api\/v1\/namespaces\/([^/]+)\/secrets\//,
+  secrets: /^\/api\/v1\/namespaces\/([^/]+)\/(?:secrets|configmaps)\//,
   claims: /^\/api\/v1\/namespaces\/([^/]+)\/persistentvolumeclaims$/,
 };
 

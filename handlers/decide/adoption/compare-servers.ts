@@ -190,14 +190,16 @@ function missingModules(pair: ServerPair): Difference[] {
   return missing.map(({ name, load }) => ({ kind: "module", name, load, verdict: "block" }));
 }
 
+export const mayHaveUsersInFile = ({ hasConfigFile, settings }: Pick<ServerProfile, "hasConfigFile" | "settings">): boolean =>
+  hasConfigFile || (settings?.get("aclfile") ?? "") !== "";
+
 function differingUsers(pair: ServerPair): Difference[] {
   const { old, next } = pair;
   if (old.users === undefined || next.users === undefined) return [];
   const isStartChanged = isOptionChanged(pair, "user") || isOptionChanged(pair, "aclfile");
-  const mayBeEdited = isStartChanged || next.hasConfigFile || (next.settings?.get("aclfile") ?? "") !== "";
+  const mayBeEdited = isStartChanged || mayHaveUsersInFile(next);
   // A plain Redis does not say which users come from its files. Carrying one over could undo the edit that has revoked it.
-  const hadFile = old.hasConfigFile || (old.settings?.get("aclfile") ?? "") !== "";
-  const areFilesChanged = hadFile && (pair.mayHaveEditedFiles === true || areSourcesChanged(pair));
+  const areFilesChanged = mayHaveUsersInFile(old) && (pair.mayHaveEditedFiles === true || areSourcesChanged(pair));
   const isInDoubt = !pair.isRelease && old.changed.users && (isStartChanged || areFilesChanged);
   const declares = ({ declaredUsers = "" }: ServerProfile, name: string): boolean =>
     declarationOf(declaredUsers, name) !== undefined;

@@ -1,7 +1,7 @@
 /** Finds out whether the files of a running server may differ from those that it read at its start. */
 
 import type { Kube } from "../../../kube/client.ts";
-import { lacksRight, undefinedIfNotFound } from "../../../kube/error.ts";
+import { isDenied, lacksRight, undefinedIfNotFound } from "../../../kube/error.ts";
 import { PATH } from "../../../kube/paths.ts";
 import type { Secret } from "../../../kube/types.ts";
 import type { ServerStart } from "../../../model/adoption/comparison.ts";
@@ -15,7 +15,7 @@ export async function mayHaveEditedFiles(kube: Kube, namespace: string, start: S
     // A certificate is renewed regularly, and has no users.
     return objects.some((one) => one !== undefined && one.type !== "kubernetes.io/tls" && writtenAt(one) > start.startedAt);
   } catch (error) {
-    if (!lacksRight(error)) throw error;
+    if (!lacksRight(error) && !isDenied(error)) throw error;
     return true;
   }
 }

@@ -29,6 +29,19 @@ test("the handlers bind the role for claims when the first one is forbidden, and
   expect(api.objects.has(PATH.persistentVolumeClaims("shop", CLAIM.metadata.name))).toBe(true);
 });
 
+test("a group without a password gets the role for Secrets when it first reads a ConfigMap", async () => {
+  const api = await startFakeApi();
+  onTestFinished(() => api.close());
+  const path = PATH.configMaps("shop", "conf");
+  api.put(path, { metadata: { name: "conf" } });
+  const message = 'User "redis-ha" cannot get resource "configmaps"';
+  api.fault = ({ url }, response) =>
+    url === path &&
+    !api.objects.has(PATH.roleBindings("shop", "redis-ha-secrets.system")) &&
+    Boolean(response.writeHead(403).end(JSON.stringify({ reason: "Forbidden", message })));
+  expect(await withOwnBindings(api.kube, "system", "redis-ha").get(path)).toMatchObject({ metadata: { name: "conf" } });
+});
+
 test("a claim that a quota refuses causes no binding", async () => {
   const api = await refusingClaims("exceeded quota");
   await expect(createClaim(api)).rejects.toThrow("exceeded quota");
