@@ -115,7 +115,9 @@ describe.concurrent("a hand-over through Sentinel", () => {
       const group = new StandInGroup(one);
       await run(group);
       const toRequest = group.steps.slice(0, group.steps.indexOf("request") + 1);
-      expect(toRequest, run.name).toEqual(one.reply === undefined ? [] : STEPS_TO_REQUEST);
+      // The handlers repeat the hold once the offsets are equal, because a new leader may have lifted it.
+      const steps = run === byHandlers ? STEPS_TO_REQUEST.toSpliced(-1, 0, "marker", "long pause") : STEPS_TO_REQUEST;
+      expect(toRequest, run.name).toEqual(one.reply === undefined ? [] : steps);
       expect(group.oldMaster, run.name).toBe(one.oldMaster);
       const needsPause = run !== byHandlers && one.oldMaster !== "takes writes";
       expect(group.settings.get(STOP_PARAMETER) === STOP_MARK.handingOver, run.name).toBe(needsPause);
