@@ -34,6 +34,7 @@ a master with appendfsync always is waited for, and is the master again:
       sentinels: { a: a 8, b: a 8, c: a 8 }
       service: { record: a epoch 8 replid=history-2 }
       plan: [configure b replica-priority=100]
+      withholds: [replica-priority]
 
 a restarted master waits for the sentinels while they could still elect a replica:
   about: the handlers did not reach the replicas in time to withdraw them

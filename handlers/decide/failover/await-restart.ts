@@ -42,7 +42,7 @@ export const awaitRestart: Policy = (context): Step => {
   if (mayHaveMore && isWorthWaiting(context, lost, master)) {
     const restart = lostFile === "unsure" ? restartOf(memory, master) : undefined;
     const step = promoteIfLoaded(context, master) ?? wait(context, master);
-    return { ...step, memory: { lostFile, awaitsRestart: true, restart } };
+    return { ...step, memory: { lostFile, awaitsRestart: true, restart, electable: undefined } };
   }
   if (memory.awaitsRestart !== true || !facts.leading) return { actions: [], memory: { lostFile } };
   // The failover follows in the next round, because it may need Sentinel to choose one of these replicas.
@@ -108,7 +108,6 @@ function wait(context: Context, master: MemberFact): Step {
   return {
     ...waitingForFailover(REASON.WaitingForLastMaster, message),
     actions: priorityChanges({ ...context, memory: { ...memory, awaitsRestart: true } }),
-    memory: { electable: undefined },
   };
 }
 
