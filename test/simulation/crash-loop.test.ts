@@ -22,15 +22,23 @@ const SHAPE = {
 const FULL_DISK: Fault = { at: 10_000, kind: "full disk", target: "master", ms: 60_000 };
 const RUNS = [1, 2].flatMap((seed) => [true, false].map((guard) => ({ seed, guard })));
 
-/** Returns the reasons of the changes of master. */
-async function changesOf({ seed, guard }, faults: Fault[]): Promise<string[]> {
+/** Returns the reasons of the changes of master, and each server that has become a master, the group's first one too. */
+async function changesOf({ seed, guard }, faults: Fault[]): Promise<{ reasons: string[]; masters: string[] }> {
   const { broken, why, lost, log } = await pool.run({ seed, shape: { ...SHAPE, guard }, faults }, true);
   expect({ broken, why, lost }).toEqual({ broken: "", why: "", lost: 0 });
-  return log.flatMap((line) => /handler-\w +(Recovered|HandedOver|FailedOver|FailoverBySentinel):/.exec(line)?.[1] ?? []);
+  const all = (pattern: RegExp): string[] => log.flatMap((line) => pattern.exec(line)?.[1] ?? []);
+  return {
+    reasons: all(/handler-\w +(Recovered|HandedOver|FailedOver|FailoverBySentinel):/),
+    masters: all(/(cache-\d) +becomes a master/),
+  };
 }
 
 test.for(RUNS)("replicas in step take over after the second crash: %o", async (run) => {
-  expect(await changesOf(run, [FULL_DISK])).toEqual(["Recovered", "FailedOver"]);
+  const { reasons, masters } = await changesOf(run, [FULL_DISK]);
+  const [first] = masters;
+  expect(masters).toEqual([first, first, expect.not.stringContaining(first)]);
+  // The second crash can come within a millisecond of the recovery, before the handlers have reported that.
+  expect(reasons.join()).toMatch(/^(Recovered,)?FailedOver$/);
 });
 
 test.for(RUNS)("replicas that were blocked get the master's writes first: %o", async (run) => {
@@ -38,5 +46,5 @@ test.for(RUNS)("replicas that were blocked get the master's writes first: %o", a
     (target): Fault => ({ at: 8000, kind: "lag", target, ms: 3000, delayMs: 2500 }),
   );
   // The delayed writes can arrive in time for a failover after the second crash.
-  expect((await changesOf(run, [...blocked, FULL_DISK])).join()).toMatch(/^(Recovered,){1,2}(HandedOver|FailedOver)$/);
+  expect((await changesOf(run, [...blocked, FULL_DISK])).reasons.join()).toMatch(/^(Recovered,){1,2}(HandedOver|FailedOver)$/);
 });
